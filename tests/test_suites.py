@@ -58,7 +58,7 @@ class Jobs(unittest.TestCase):
         jobs = [suites.select(name, chosen.PREBUILT)[name] for name in suites.GATE]
         self.assertEqual({build.partition(":")[0] for job in jobs for build in job.builds}, {"fast"})
         parts = {part.name for job in jobs for part in groups.wanted(job.parts)}
-        large = {name for name in parts if re.match("kube|e2e|client|kcluster", name)}
+        large = {name for name in parts if re.match("kube(?!-router)|e2e|client|kcluster", name)}
         self.assertEqual(large, {f"kubernetes-{version}" for version in (ENDED[-1], *PREBUILT)})
 
 
