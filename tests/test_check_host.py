@@ -45,7 +45,7 @@ class Host(unittest.TestCase):
         command = "scripts/test tests/test_unity.py Journey"
         done = self.run_with(fault, command)
         self.assertRegex(
-            done.stdout, r"7 skipped: /proc/sys is read-only; try: .*\n.*\n\d+ passed, 0 failed, 7 skipped"
+            done.stdout, r"8 skipped: /proc/sys is read-only; try: .*\n.*\n\d+ passed, 0 failed, 8 skipped"
         )
         in_ci = self.run_with(fault, command, CI="true")
         self.assertRegex(in_ci.stdout, r"\d+ passed, 6 failed, 0 skipped")

@@ -29,7 +29,7 @@ HOSTS = """[host."https://mirror.test"]
 
 
 class PrintedFile(inherited_test.Inherited):
-    start = staticmethod(small_fleet)
+    start = staticmethod(lambda: small_fleet(has_defaults=False))
 
     def set_socket(self, socket):
         self.fleet.write("c1", "/etc/default/kubelet", f"KUBELET_EXTRA_ARGS=--container-runtime-endpoint={socket}\n")
