@@ -16,8 +16,9 @@ namespace {
 
 /// "" for any other key.
 std::string settings_map_name(std::string_view key) {
-  for (std::string name : {names::kubeadm_config, names::kubelet_config, "kube-proxy",
-                           "kcluster-apply", names::pod_network, kMachineRecords, kOwnBackupsRecord})
+  for (std::string name :
+       {names::kubeadm_config, names::kubelet_config, "kube-proxy", "kcluster-apply",
+        names::pod_network, kMachineRecords, kOwnBackupsRecord})
     if (key.ends_with("/configmaps/kube-system/" + name)) return name;
   return {};
 }

@@ -37,8 +37,8 @@ std::vector<MissingProtection> missing_protections(const ClusterStatus& status,
   if (status.lacks_firewall)
     missing.push_back({"networkPolicies", "enforced NetworkPolicies", "networkPolicies"});
   if (status.local_path && status.local_path->erases_at_once)
-    missing.push_back({"keptVolumes", "a delay before local-path erases a deleted volume",
-                       "keepDeletedVolumes"});
+    missing.push_back(
+        {"keptVolumes", "a delay before local-path erases a deleted volume", "keepDeletedVolumes"});
   return missing;
 }
 

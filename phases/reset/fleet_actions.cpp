@@ -70,7 +70,7 @@ void RemoveNode::run(ActionRun& run) const {
   if (run.output["reset"] == true)
     fleet.at(spec).step("reset", node_command::reset({.clean_passwords = true}));
   else
-    run.warn("not reset; run `kcluster reset --clean-passwords` there: " +
+    run.warn("not reset; run `kcluster reset --clean-passwords --clean-backups` there: " +
              (facts ? spec.address + " is not this node" : facts.why));
 }
 

@@ -17,6 +17,7 @@
 #include "node/api.h"
 #include "node/endpoint/api_balancer.h"
 #include "node/endpoint/virtual_ip.h"
+#include "node/kubelet.h"
 #include "node/preflight.h"
 #include "node/reach.h"
 #include "node/restart.h"
@@ -165,6 +166,7 @@ void start_kubelet(const Plan& plan, Ports& ports) {
   if (plan.begun.state == BegunRestore::State::finished && ports.system.active(kKubeletUnit) &&
       plan.note.endpoint == plan.machine.endpoint)
     return;
+  hide_hardened_kubelet_files(ports.files, ports.system);
   ports.system.unit(kKubeletUnit, UnitAction::reload);
   const auto state = ports.system.unit_file_state(kKubeletUnit);
   if (!state)
