@@ -48,5 +48,5 @@ class Host(unittest.TestCase):
             done.stdout, r"8 skipped: /proc/sys is read-only; try: .*\n.*\n\d+ passed, 0 failed, 8 skipped"
         )
         in_ci = self.run_with(fault, command, CI="true")
-        self.assertRegex(in_ci.stdout, r"\d+ passed, 6 failed, 0 skipped")
+        self.assertRegex(in_ci.stdout, r"\d+ passed, 8 failed, 0 skipped")
         self.assertEqual((done.returncode, in_ci.returncode), (0, 1))

@@ -12,9 +12,9 @@
 #include "phases/backup/plan/fleet.h"
 #include "phases/backup/remote_backup.h"
 #include "phases/backup/store_access.h"
+#include "plan/backup_timer_argument.h"
 #include "s3/access.h"
 #include "s3/no_credentials.h"
-#include "status/backup_timer.h"
 
 namespace kcluster {
 namespace {

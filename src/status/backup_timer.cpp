@@ -4,13 +4,12 @@
 
 #include <algorithm>
 #include <charconv>
-#include <iomanip>
-#include <sstream>
 
 #include "base/attempt.h"
 #include "base/text.h"
 #include "host/rfc3339.h"
 #include "kubernetes/paths.h"
+#include "plan/backup_timer_argument.h"
 #include "status/last_backup.h"
 
 namespace kcluster {
@@ -60,16 +59,6 @@ bool has_missed_two_runs(const std::string& schedule, Time since, const System& 
 }
 
 }  // namespace
-
-std::optional<std::string> backup_timer_argument(const std::string& service,
-                                                 const std::string& after) {
-  const auto quoted = " \"" + after + "\" ";
-  const auto at = service.find(quoted);
-  if (at == service.npos) return std::nullopt;
-  std::string word;
-  std::istringstream(service.substr(at + quoted.size())) >> std::quoted(word);
-  return word;
-}
 
 std::optional<std::string> backup_timer_place(const Files& files) {
   const auto service = Path(paths::systemd_units) / (std::string(etcd_backup_timer) + ".service");

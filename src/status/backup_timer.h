@@ -10,10 +10,6 @@ namespace kcluster {
 
 inline constexpr const char* etcd_backup_timer = "kcluster-etcd-backup";
 
-/// The word after that one in the command line of the timer's service.
-std::optional<std::string> backup_timer_argument(const std::string& service,
-                                                 const std::string& after);
-
 /// The directory or s3:// URL into which this node's timer writes; nullopt: it has no timer.
 std::optional<std::string> backup_timer_place(const Files& files);
 

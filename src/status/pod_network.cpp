@@ -141,6 +141,15 @@ std::optional<Finding> two_networks(const Json& agent, const std::optional<Json>
                         network, names::pod_network)};
 }
 
+/// A network's own ones, such as Calico's operator, run on the host's network.
+void add_findings_of_deployments(const std::string& space, const Client& api, const LogTail& logs,
+                                 Time now, std::vector<Finding>& findings) {
+  for (const auto& each : api.list("/apis/apps/v1/namespaces/" + space + "/deployments"))
+    if (value_in(each, "/status/unavailableReplicas") > 0 &&
+        value_in(each, "/spec/template/spec/hostNetwork") == true)
+      add_findings(each, api, logs, now, findings);
+}
+
 }  // namespace
 
 bool configures_cni(const Json& pod_spec) {
@@ -299,10 +308,7 @@ SeenPodNetwork look_at_pod_network(const Client& api, const LogTail& logs, Time 
     seen.lacks_firewall = !seen.enforces_policies;
   }
   for (const auto& space : spaces)
-    for (const auto& each : api.list("/apis/apps/v1/namespaces/" + space + "/deployments"))
-      if (value_in(each, "/status/unavailableReplicas") > 0 &&
-          value_in(each, "/spec/template/spec/hostNetwork") == true)
-        add_findings(each, api, logs, now, seen.findings);
+    add_findings_of_deployments(space, api, logs, now, seen.findings);
   return seen;
 }
 

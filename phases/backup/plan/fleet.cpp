@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "kubernetes/paths.h"
-#include "status/backup_timer.h"
+#include "plan/backup_timer_argument.h"
 
 namespace kcluster {
 namespace {
