@@ -100,11 +100,14 @@ BackupFile::BackupFile(const Path& path, const SealSource* seal, const Files& fi
 /// A key proves who wrote a backup, but not that it is the newest.
 void BackupFile::warn_if_renamed(const StoredBackup& stored, const Tell& sink) const {
   if (stored.name.empty() || !is_encrypted() || !archive_) return;
-  if (const auto created = parse_time(string_in(archive_->manifest, "/created"));
-      created && stored.taken > *created + std::chrono::days(1))
+  if (const auto created = taken(); created && stored.taken > *created + std::chrono::days(1))
     tell(sink, {Event::Kind::warning, name_,
                 "it was taken at " + rfc3339(*created) +
                     ", long before the time in its name, so it may hide a newer backup"});
+}
+
+std::optional<Time> BackupFile::taken() const {
+  return archive_ ? parse_time(string_in(archive_->manifest, "/created")) : std::nullopt;
 }
 
 std::string BackupFile::protection() const {

@@ -51,6 +51,8 @@ class BackupFile {
   const FileBytes& snapshot() const { return *snapshot_; }
   Digest digest() const { return digest_; }
   const FileBytes& bytes() const { return unsealed_ ? *unsealed_ : *file_; }
+  /// nullopt: it is a plain snapshot, which does not say.
+  std::optional<Time> taken() const;
   bool is_encrypted() const { return unsealed_ != nullptr; }
   /// A sentence on how it was protected, and what that says about who wrote it.
   std::string protection() const;

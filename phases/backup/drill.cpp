@@ -7,6 +7,7 @@
 #include "base/error.h"
 #include "base/text.h"
 #include "etcd/endpoint.h"
+#include "host/await.h"
 #include "phases/backup/copy/failures.h"
 #include "phases/backup/drill_room.h"
 #include "snapshot/key_entries.h"
@@ -19,7 +20,7 @@ constexpr const char* kName = "drill";
 // in the member list, which takes no sockets; nobody listens there
 constexpr const char* kPeerUrl = "http://127.0.0.1:2380";
 constexpr const char* kClientUrl = "http://127.0.0.1:2379";
-constexpr Millis kStart = std::chrono::minutes(5);
+constexpr Millis kStart = std::chrono::minutes(5), kHandOver = Seconds(3);
 constexpr std::size_t kLongestLog = 600;
 
 void make_data(const DrillPlan& plan, const FileBytes& snapshot, const DrillRoom& room,
@@ -114,6 +115,7 @@ std::shared_ptr<Etcd> etcd_in(const DrillRoom& room, const Ports& ports) {
 }
 
 void require_etcd_running(Program& etcd, const DrillRoom& room, const Files& files) {
+  room.give_way_if_asked();
   const auto outcome = etcd.ended();
   if (!outcome) return;
   auto why = last_line(outcome->err);
@@ -161,8 +163,19 @@ void judge_drill(DrillSeen& seen) {
 
 DrillSeen drill(const DrillPlan& plan, const FileBytes& snapshot, const Ports& ports,
                 const Advance& pace) {
-  DrillRoom room(plan.work_folder, ports);
-  return drill(plan, snapshot, room, ports, pace);
+  for (;;) {
+    try {
+      DrillRoom room(plan.work_folder, ports, DrillRoom::Turn::gives_way);
+      return drill(plan, snapshot, room, ports, [&](std::uint64_t done, std::uint64_t total) {
+        room.give_way_if_asked();
+        if (pace) pace(done, total);
+      });
+    } catch (const RoomIsWanted& wanted) {
+      tell(ports.tell, {Event::Kind::notice, "drill",
+                        std::string(wanted.what()) + "; the drill starts again after it"});
+    }
+    pause(ports.clock, kHandOver);
+  }
 }
 
 DrillSeen drill(const DrillPlan& plan, const FileBytes& snapshot, DrillRoom& room,
@@ -179,6 +192,7 @@ DrillSeen drill(const DrillPlan& plan, const FileBytes& snapshot, DrillRoom& roo
     const auto program = start_drill_etcd(found.binary, {}, room, ports);
     look_into(*etcd_in(room, ports), room, snapshot, seen);
     if (plan.use) plan.use(room, *program);
+    room.give_way_if_asked();
   }
   if (plan.use_data) plan.use_data(room);
   room.remove();

@@ -46,6 +46,8 @@ struct DrillSeen {
   /// one.
   std::vector<std::string> faults;
   std::vector<std::string> warnings;
+  /// How many of the faults are kinds that the API server cannot read, in data that is complete.
+  std::size_t unreadable_kinds = 0;
   std::optional<ObjectsRead> read = {};  ///< nullopt: no API server has run on it
 
   bool has_read_everything() const {
@@ -57,11 +59,11 @@ struct DrillSeen {
 /// in that folder alone, without privileges, then compares. Nothing of it is left, whatever
 /// happens: what a killed one left goes first. Throws Error for a damaged snapshot, for one of a
 /// newer etcd, for an etcd that does not start, and while another drill is under way in that
-/// folder.
+/// folder. It gives way to any other command that needs the folder, and then starts again.
 DrillSeen drill(const DrillPlan& plan, const FileBytes& snapshot, const Ports& ports,
                 const Advance& pace);
 
-/// The same in a room that the caller has made, because it keeps the snapshot there.
+/// The same in a room that the caller has made, and keeps.
 DrillSeen drill(const DrillPlan& plan, const FileBytes& snapshot, DrillRoom& room,
                 const Ports& ports, const Advance& pace);
 

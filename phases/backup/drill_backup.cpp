@@ -4,6 +4,7 @@
 
 #include "base/attempt.h"
 #include "base/error.h"
+#include "kube/kubeconfig.h"
 #include "kubernetes/paths.h"
 #include "node/advance.h"
 #include "node/reach.h"
@@ -50,27 +51,51 @@ ApiServerCopy api_server_of(const BackupFile& backup, const DrillOptions& option
           options.cri_socket.empty() ? kubelet_socket(ports.files) : options.cri_socket};
 }
 
+/// Moves the kinds that the running cluster cannot read either out of `read.unreadable`.
+std::vector<std::string> take_unreadable_in_cluster(ObjectsRead& read, const Ports& ports) {
+  std::vector<std::string> shared;
+  if (read.unreadable.empty()) return shared;
+  attempt([&] {
+    const Client api(ports.http(endpoint(read_kubeconfig(paths::admin_conf, ports.files))));
+    for (const auto& kind : stored_kinds(api)) {
+      const auto sentence = std::ranges::find_if(
+          read.unreadable, [&](const auto& each) { return each.starts_with(kind.title() + ": "); });
+      // Without the key of its Secrets, a backup is of little use, whatever the cluster can do.
+      if (sentence == read.unreadable.end() || !kind.is_custom) continue;
+      if (!try_each_object(kind, "", api, [](const Json&) {})) continue;
+      shared.push_back(*sentence);
+      read.unreadable.erase(sentence);
+    }
+  });
+  return shared;
+}
+
 void note_objects_read(const Attempt<ObjectsRead>& read, const DrillOptions& options,
-                       DrillSeen& seen) {
+                       const Ports& ports, DrillSeen& seen) {
   seen.read = read.value;
   if (!read) return seen.warnings.push_back("no API server has read the objects: " + read.why);
-  for (const auto& each : read->not_checked) seen.warnings.push_back("not checked: " + each);
-  for (const auto& each : read->unreadable)
+  auto rest = *read;
+  for (const auto& each : take_unreadable_in_cluster(rest, ports))
+    seen.warnings.push_back("neither the backup's API server nor the cluster's can read " + each);
+  for (const auto& each : rest.not_checked) seen.warnings.push_back("not checked: " + each);
+  for (const auto& each : rest.unreadable)
     (options.tolerates_unreadable ? seen.warnings : seen.faults)
         .push_back("the backup's API server cannot read " + each);
+  if (!options.tolerates_unreadable) seen.unreadable_kinds = rest.unreadable.size();
 }
 
 }  // namespace
 
 void with_copy_of(const BackupFile& backup, const DrillOptions& options, Ports ports,
                   const std::stop_token& stop, const std::function<void(const Client& api)>& work) {
-  require_memory_for_copy(ports.files);
   auto plan = plan_of(options, backup, ports);
+  DrillRoom own_room(plan.work_folder, ports);
+  require_memory_for_copy(ports.files);  // after a drill has given way
   plan.use = [&](const DrillRoom& room, Program& etcd) {
     with_api_server(api_server_of(backup, options, ports), room, etcd, ports, work);
   };
   require_drill_passed(
-      drill(plan, backup.snapshot(), ports, told_advance("drill", ports.tell, stop)),
+      drill(plan, backup.snapshot(), own_room, ports, told_advance("drill", ports.tell, stop)),
       backup.name());
 }
 
@@ -92,7 +117,7 @@ DrillSeen drill_opened(const DrillOptions& options, const BackupFile& backup,
   };
   auto seen =
       drill(plan, backup.snapshot(), ports, told_advance("drill", ports.tell, runner.stop()));
-  note_objects_read(read, options, seen);
+  note_objects_read(read, options, runner.observed(), seen);
   for (const auto& warning : seen.warnings)
     tell(ports.tell, {Event::Kind::warning, "drill", warning});
   if (seen.faults.empty() && ports.files.look(paths::kubelet_conf))
@@ -119,6 +144,9 @@ void require_drill_passed(const DrillSeen& seen, const std::string& name) {
   if (seen.faults.empty()) return;
   Error error(fmt::format("an etcd restored from {} does not contain the backup's data", name),
               "take another backup from another member, and test that one");
+  if (seen.unreadable_kinds == seen.faults.size())
+    error = Error(name + " has all of etcd's data, but its API server cannot read every kind",
+                  "correct the cause in the cluster, then take another backup and test that one");
   for (const auto& fault : seen.faults)
     error.findings.push_back({Finding::Weight::error, "drill", {}, fault, {}});
   throw error;

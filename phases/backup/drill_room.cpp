@@ -16,6 +16,9 @@ namespace kcluster {
 namespace {
 
 constexpr Millis kSweeping = Seconds(5);  // the sweeper of a killed drill may hold the lock
+constexpr Millis kGivingWay = std::chrono::minutes(2), kOthersTurn = std::chrono::minutes(30);
+/// Empty files in the room. Its owner writes the first, and whoever waits for it the second.
+constexpr const char *kGivesWay = "gives-way", *kWanted = "wanted";
 constexpr std::uint64_t kMargin = 128 << 20;  // bytes: the program, the log, what etcd adds
 constexpr std::uint64_t kLargestProgram = 512 << 20;
 
@@ -86,23 +89,39 @@ std::string version_of(const std::string& binary, const System& system) {
 
 }  // namespace
 
-DrillRoom::DrillRoom(const Path& work_folder, const Ports& ports)
-    : files_(ports.files), path_(work_folder / kDrillDirectory) {
-  auto& system = ports.system;
-  check_place(path_, files_, system.facts().uid);
-  remove_abandoned_drill_directories(files_, system);
-  files_.make_dir(path_, 0700);
-  held_ = system.lock(path_ / kDrillLock);
-  if (!held_)
-    try_await(ports.clock, "the lock of " + path_.string(), kSweeping, [&] {
-      held_ = system.lock(path_ / kDrillLock);
-      return held_ ? std::nullopt : std::optional<std::string>("another process holds it");
-    });
+void DrillRoom::take_lock(const Ports& ports) {
+  const auto try_lock = [&]() -> std::optional<std::string> {
+    files_.make_dir(path_, 0700);  // its last owner removes it
+    held_ = ports.system.lock(path_ / kDrillLock);
+    if (held_) return std::nullopt;
+    if (turn_ == Turn::keeps_room && files_.look(path_ / kGivesWay))
+      attempt([&] { files_.write(path_ / kWanted, "", {0600}); });
+    return "another process holds it";
+  };
+  const auto what = "the lock of " + path_.string();
+  if (!try_lock() || !try_await(ports.clock, what, kSweeping, try_lock)) return;
+  const bool owner_gives_way = files_.look(path_ / kGivesWay).has_value();
+  const bool gives_way = turn_ == Turn::gives_way;
+  if (owner_gives_way != gives_way)
+    try_await(ports.clock, what, gives_way ? kOthersTurn : kGivingWay, try_lock);
   if (!held_)
     throw Error(fmt::format("another drill is running in {}", path_.string()),
                 "wait until it has finished, or choose another directory with --work-dir");
+}
+
+void DrillRoom::give_way_if_asked() const {
+  if (turn_ == Turn::gives_way && files_.look(path_ / kWanted)) throw RoomIsWanted();
+}
+
+DrillRoom::DrillRoom(const Path& work_folder, const Ports& ports, Turn turn)
+    : files_(ports.files), path_(work_folder / kDrillDirectory), turn_(turn) {
+  auto& system = ports.system;
+  check_place(path_, files_, system.facts().uid);
+  remove_abandoned_drill_directories(files_, system);
+  take_lock(ports);
   check_place(path_, files_, system.facts().uid);  // a sweeper may have removed it meanwhile
   empty_drill_directory(path_, files_);
+  if (turn_ == Turn::gives_way) files_.write(path_ / kGivesWay, "", {0600});
   start_drill_sweeper(path_, files_, system);
   oom_score_.emplace();  // after the sweeper's start, which must not inherit it
   // A laptop has no such directory, and a full disk there is a reason for another work directory.

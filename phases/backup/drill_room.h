@@ -1,17 +1,29 @@
 #pragma once
 #include "host/oom_score.h"
+#include "phases/backup/copy/failures.h"
 #include "phases/backup/drill.h"
 
 /// What a drill needs before its etcd starts.
 namespace kcluster {
+
+/// A command that somebody waits for needs the room of a drill.
+class RoomIsWanted : public CopyStopped {
+ public:
+  RoomIsWanted() : CopyStopped("another command needs a copy of a backup") {}
+};
 
 /// The one owner of a copy's decrypted data and keys: all of them lie in its directory. That is
 /// removed with this object, by a sweeper if the process is killed, and by the next drill after a
 /// power cut. Meanwhile this process and its children are the first to go if memory runs out.
 class DrillRoom {
  public:
-  /// Throws Error when another drill is under way there, and for a folder that is someone else's.
-  DrillRoom(const Path& work_folder, const Ports& ports);
+  /// A node has the memory for one copy. A drill, which a timer may have started, gives way to other
+  /// commands, and waits for them.
+  enum class Turn { gives_way, keeps_room };
+
+  /// Throws Error when another of its kind is under way there, and for a folder that is someone
+  /// else's.
+  DrillRoom(const Path& work_folder, const Ports& ports, Turn turn = Turn::keeps_room);
   DrillRoom(const DrillRoom&) = delete;
   DrillRoom& operator=(const DrillRoom&) = delete;
   ~DrillRoom();
@@ -25,11 +37,16 @@ class DrillRoom {
 
   /// Throws Error unless a database of that size, two logs of etcd's and some more fit.
   void need_space(std::uint64_t size) const;
+  /// Throws RoomIsWanted.
+  void give_way_if_asked() const;
   void remove();
 
  private:
+  void take_lock(const Ports& ports);
+
   Files& files_;
   Path path_;
+  Turn turn_;
   std::unique_ptr<HeldLock> held_;
   std::optional<HighestOomScore> oom_score_;
   bool there_ = true;

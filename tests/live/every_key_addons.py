@@ -1,21 +1,19 @@
 """A group of EveryKey: local-path and MetalLB by their names, with their real programs. They leave the cluster again
 with the last test, because they cost CPU. KeptVolumes has the longer cases."""
 
-from kclab import web
 from kclab.parts import addons
 from kclab.seed import bring_archive
 from kclab.settings import CACHE
-from kclab.shell import wait
 from live.changes import sh
 from live.local_volumes import DIRECTORY, TIMER, LocalVolumes
 from live.protected_site import FROM_FILE
 from live.shared_cluster import once
+from live.undeleted_release import UndeletedRelease
 
-ADDRESS = "192.168.1.240"
-ENTRIES = ("local-path", {"name": "metallb", "addresses": ADDRESS})
+ENTRIES = ("local-path", {"name": "metallb", "addresses": "192.168.1.240-192.168.1.243"})
 
 
-class NamedAddons(LocalVolumes):
+class NamedAddons(LocalVolumes, UndeletedRelease):
     @once
     def install_by_name(self):
         for path in (CACHE / addons.MANIFESTS).rglob("*.yaml"):
@@ -28,14 +26,9 @@ class NamedAddons(LocalVolumes):
         self.site.document.setdefault("addons", []).extend(ENTRIES)
         self.site.apply("--skip-check")
 
-    def test_metallb_gives_a_service_an_address_that_the_laptop_reaches(self):
+    def test_a_helm_release_comes_back_with_its_data_and_metallbs_addresses_which_the_laptop_reaches(self):
         self.install_by_name()
-        web.serve(self.cluster, "balanced", self.worker)
-        self.addCleanup(self.cluster.kubectl, "delete", "pod,service", "balanced")
-        ports = ("--port=80", f"--target-port={web.PORT}")
-        self.cluster.kubectl("expose", "pod/balanced", "--type=LoadBalancer", *ports).check()
-        request = ["curl", "-sm", "2", f"http://{ADDRESS}/"]
-        wait("an answer of the Service", 90, lambda: " saw " in self.site.laptop.exec(request).out, 1)
+        self.assert_release_comes_back()
 
     def test_local_path_keeps_the_data_of_a_deleted_namespace_for_undelete_until_its_disk_is_full(self):
         self.install_by_name()

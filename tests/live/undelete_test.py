@@ -154,7 +154,7 @@ mount --bind /root/other {keys}; kcluster etcd backup /root/wrong.tar; umount {k
         self.assertEqual((failed.code, "API server cannot read secrets" in failed.err), (1, True), failed)
         failed = kcluster(self.node, "etcd", "undelete", "/root/wrong.tar", "-n", "shop", "--yes")
         self.assertEqual((failed.code, "secrets" in failed.err), (1, True), failed)
-        others = failed.err.rpartition("add the other types to the command:")[2].split()
+        others = failed.err.rpartition("to go on without them, add:")[2].split()
         listed = kcluster(self.node, "etcd", "objects", "/root/wrong.tar", "-n", "shop", *others).check()
         self.assertRegex(listed.out, "shop +ConfigMap +prices +20")
 
@@ -215,6 +215,17 @@ until [ -e /srv/kcluster-drill/data ]; do kill -0 $command; sleep 0.01; done; ki
         self.site.run(*UNDELETE, *(f"{kind}/{name}" for kind, name in wanted), *FROM_FILE, "--yes").check()
         self.assertEqual(present(), wanted, f"KCLUSTER_SEED={SEED}")
 
+    def test_2e_a_drill_gives_way_to_an_undelete_and_then_passes(self):
+        said = sh(
+            self.node,
+            f"""kcluster etcd drill {BACKUP} >/root/drill.log 2>&1 & command=$!
+{FREEZE_WITH_SERVER}
+kcluster {" ".join(UNDELETE)} --dry-run & undelete=$!
+until [ -e /var/lib/kcluster/kcluster-drill/wanted ]; do kill -0 $undelete; sleep 0.05; done
+kill -CONT $command; wait $undelete; wait $command; cat /root/drill.log""",
+        )
+        self.assertRegex(said, "(?s)nothing is missing.*the drill starts again.*the backup can be restored")
+
     def test_3_a_backup_shows_its_objects_and_what_has_changed(self):
         self.shop("delete", "order/first")
         self.shop("patch", "configmap/prices", "-p", '{"data": {"tea": "4"}}')
@@ -229,6 +240,8 @@ until [ -e /srv/kcluster-drill/data ]; do kill -0 $command; sleep 0.01; done; ki
     def test_4_what_exists_is_kept_unless_it_is_to_be_replaced(self):
         kcluster(self.node, *UNDELETE, "--yes").check()
         self.assertEqual((self.get("order/first", ".spec.tea"), self.get("cm/prices", ".data.tea")), ("2", "4"))
+        named = kcluster(self.node, *UNDELETE, "cm", "prices")
+        self.assertEqual((named.code, "differs in data.tea" in named.err), (1, True), named)
         kcluster(self.node, *UNDELETE, "cm/prices", "--replace", "--yes").check()
         self.assertEqual(self.get("cm/prices", ".data.tea"), "3")
 

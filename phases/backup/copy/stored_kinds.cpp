@@ -12,17 +12,15 @@
 namespace kcluster {
 namespace {
 
-std::string group_of(const Resource& resource) {
-  const auto slash = resource.api_version.find('/');
-  return slash == std::string::npos ? "" : resource.api_version.substr(0, slash);
-}
-
 /// `names` is an entry of the discovery, or a definition's `names`.
 StoredKind stored_kind(const Resource& resource, const Json& names) {
   StoredKind kind{resource, {resource.plural, lower(resource.kind)}};
-  for (const auto& each : list_in(names, "/shortNames")) kind.names.push_back(string_in(each, ""));
-  if (const auto group = group_of(resource); !group.empty())
-    kind.names.insert(kind.names.end(), {kind.title(), lower(resource.kind) + "." + group});
+  if (const auto singular = string_in(names, "/singular"); !singular.empty())
+    kind.names.push_back(singular);
+  for (const auto& each : list_in(names, "/shortNames"))
+    kind.short_names.push_back(string_in(each, ""));
+  for (const auto& each : list_in(names, "/categories"))
+    kind.categories.push_back(string_in(each, ""));
   return kind;
 }
 
@@ -39,6 +37,7 @@ void add_custom_kind(const Json& definition, std::map<std::string, StoredKind>& 
          string_in(definition, "/spec/scope") == "Cluster" ? Resource::Scope::cluster
                                                            : Resource::Scope::namespaced},
         names);
+    kind.is_custom = true;
     kind.is_converted_by_webhook = string_in(definition, "/spec/conversion/strategy") == "Webhook";
     if (value_in(version, "/storage") == true || !kinds.contains(kind.title()))
       kinds[kind.title()] = kind;
@@ -61,9 +60,9 @@ void add_served_kinds(const std::string& version, const Client& api,
 }
 
 std::string list_path(const StoredKind& kind, const std::string& space) {
+  const bool is_all = space.empty() || kind.resource.scope == Resource::Scope::cluster;
   return group_path(kind.resource.api_version) +
-         (space.empty() ? "" : "/namespaces/" + percent_encoded(space)) + "/" +
-         kind.resource.plural;
+         (is_all ? "" : "/namespaces/" + percent_encoded(space)) + "/" + kind.resource.plural;
 }
 
 ReadFailure read_failure(const StoredKind& kind, const std::string& space, const Error& error) {
@@ -83,9 +82,13 @@ ReadFailure read_failure(const StoredKind& kind, const std::string& space, const
 
 }  // namespace
 
+std::string StoredKind::group() const {
+  const auto slash = resource.api_version.find('/');
+  return slash == std::string::npos ? "" : resource.api_version.substr(0, slash);
+}
+
 std::string StoredKind::title() const {
-  const auto group = group_of(resource);
-  return resource.plural + (group.empty() ? "" : "." + group);
+  return resource.plural + (group().empty() ? "" : "." + group());
 }
 
 std::vector<StoredKind> stored_kinds(const Client& api) {
@@ -108,11 +111,11 @@ std::vector<StoredKind> stored_kinds(const Client& api) {
 }
 
 void for_each_object(const StoredKind& kind, const std::string& space, const Client& api,
-                     const std::function<void(Json object)>& take) {
+                     const std::function<void(Json object)>& take, const std::string& labels) {
   const auto& resource = kind.resource;
-  const auto listed = api.for_each(list_path(kind, space), [&](Json object) {
+  const auto query = labels.empty() ? "" : "?labelSelector=" + percent_encoded(labels);
+  const auto listed = api.for_each(list_path(kind, space) + query, [&](Json object) {
     object.update({{"apiVersion", resource.api_version}, {"kind", resource.kind}});
-    object["metadata"].erase("managedFields");
     take(std::move(object));
   });
   if (!listed) throw Error("the API server does not serve them");
@@ -120,9 +123,10 @@ void for_each_object(const StoredKind& kind, const std::string& space, const Cli
 
 std::optional<ReadFailure> try_each_object(const StoredKind& kind, const std::string& space,
                                            const Client& api,
-                                           const std::function<void(Json object)>& take) {
+                                           const std::function<void(Json object)>& take,
+                                           const std::string& labels) {
   try {
-    for_each_object(kind, space, api, take);
+    for_each_object(kind, space, api, take, labels);
     return std::nullopt;
   } catch (const Interrupted&) {
     throw;

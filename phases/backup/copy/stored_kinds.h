@@ -12,9 +12,11 @@ namespace kcluster {
 /// A kind of objects that an API server keeps in etcd.
 struct StoredKind {
   Resource resource;
-  std::vector<std::string> names;  ///< as kubectl takes them, in lower case
-  bool is_converted_by_webhook = false;
+  /// As kubectl takes them, in lower case and without a group.
+  std::vector<std::string> names, short_names = {}, categories = {};
+  bool is_custom = false, is_converted_by_webhook = false;
 
+  std::string group() const;  ///< "": the core group
   /// "deployments.apps"
   std::string title() const;
 };
@@ -22,9 +24,10 @@ struct StoredKind {
 /// Each once; a custom one in the version in which it is stored, unless it was never served.
 std::vector<StoredKind> stored_kinds(const Client& api);
 
-/// Each with its apiVersion and kind. `space` is empty for all namespaces. Throws Error.
+/// Each with its apiVersion and kind. `space` is empty for all namespaces, and does not apply to a
+/// kind without namespaces. `labels` is a label selector. Throws Error.
 void for_each_object(const StoredKind& kind, const std::string& space, const Client& api,
-                     const std::function<void(Json object)>& take);
+                     const std::function<void(Json object)>& take, const std::string& labels = "");
 
 /// Why a kind could not be read.
 struct ReadFailure {
@@ -39,7 +42,8 @@ struct ReadFailure {
 /// Calls for_each_object(); nullopt: all were read. Throws CopyStopped.
 std::optional<ReadFailure> try_each_object(const StoredKind& kind, const std::string& space,
                                            const Client& api,
-                                           const std::function<void(Json object)>& take);
+                                           const std::function<void(Json object)>& take,
+                                           const std::string& labels = "");
 
 struct ObjectsRead {
   std::uint64_t objects = 0, kinds = 0;

@@ -57,8 +57,11 @@ Result drill_result(const DrillSeen& seen, const std::string& file,
              {"hasReadEveryObject", seen.has_read_everything()}};
   const auto read = seen.read ? fmt::format("the backup's API server has read {} objects of {} kinds\n",
                                             seen.read->objects, seen.read->kinds) : "";
+  const auto* failure = seen.unreadable_kinds == seen.faults.size()
+                            ? "after a restore, some kinds of objects CANNOT be read"
+                            : "the backup CANNOT be restored";
   const auto end =
-      seen.faults.empty() ? drill_verdict(!gaps.empty() || !seen.has_read_everything()) : "the backup CANNOT be restored";
+      seen.faults.empty() ? drill_verdict(!gaps.empty() || !seen.has_read_everything()) : failure;
   auto words = fmt::format("{}\n{}etcd {} ({}) at revision {}: {}\n", table(seen), read, seen.version,
                            seen.etcd, seen.snapshot.contents.revision, end);
   return {"drill", std::move(value), std::move(words)};

@@ -1,0 +1,17 @@
+#pragma once
+#include <vector>
+
+#include "base/report.h"
+#include "kube/client.h"
+#include "phases/etcd/objects/saved_object.h"
+
+/// `kcluster etcd objects`.
+namespace kcluster {
+
+/// Keeps only what the table of objects_result() needs.
+void reduce_to_row(SavedObject& saved);
+
+/// A List. With a cluster, only those that it has lost or changed.
+Result objects_result(std::vector<SavedObject> objects, const Client* cluster, bool shows_secrets);
+
+}  // namespace kcluster
