@@ -6,7 +6,7 @@ option(KCLUSTER_STATIC "Link gRPC, protobuf, yaml-cpp and fmt statically" OFF)
 if(KCLUSTER_STATIC)
   find_library(YAML_ARCHIVE libyaml-cpp.a REQUIRED)
   find_library(PROTOBUF_LITE_ARCHIVE libprotobuf-lite.a REQUIRED)
-  set(PACKAGE_libarchive -l:libarchive.a -l:libz.a)  # only its readers of tar and gzip get linked
+  set(PACKAGE_libarchive -l:libarchive.a -l:libz.a)  # only its code for tar and gzip gets linked
   add_library(arc4random STATIC ${CMAKE_SOURCE_DIR}/cmake/arc4random.cpp)
   set(PACKAGE_expat -Wl,--wrap=arc4random_buf -l:libexpat.a arc4random)
   set(PACKAGE_yaml ${YAML_ARCHIVE})

@@ -27,10 +27,7 @@ Json manifest(const ArchivePlan& plan, const SnapshotReport& snapshot, Time now)
   auto made = plan.about;
   made["created"] = rfc3339(now);
   made["createdBy"] = "kcluster " KCLUSTER_VERSION;
-  made["snapshot"] = {
-      {"name", archive::snapshot_name}, {"revision", snapshot.contents.revision},
-      {"keys", snapshot.contents.keys}, {"hashKV", snapshot.contents.hash_kv},
-      {"sha256", snapshot.sha256},      {"storageVersion", snapshot.contents.storage_version}};
+  made["snapshot"] = snapshot_manifest(snapshot);
   return made;
 }
 
@@ -119,6 +116,13 @@ class Saving {
 };
 
 }  // namespace
+
+Json snapshot_manifest(const SnapshotReport& snapshot) {
+  return {
+      {"name", archive::snapshot_name}, {"revision", snapshot.contents.revision},
+      {"keys", snapshot.contents.keys}, {"hashKV", snapshot.contents.hash_kv},
+      {"sha256", snapshot.sha256},      {"storageVersion", snapshot.contents.storage_version}};
+}
 
 SnapshotReport save_archive(const BackupFrom& from, const ArchivePlan& plan, Files& files,
                             const Clock& clock, const Advance& pace, const Tell& sink) {

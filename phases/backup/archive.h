@@ -30,6 +30,9 @@ inline constexpr const char* files_folder = "files";
 SnapshotReport save_archive(const BackupFrom& from, const ArchivePlan& plan, Files& files,
                             const Clock& clock, const Advance& pace, const Tell& sink);
 
+/// What an archive's manifest says of its snapshot.
+Json snapshot_manifest(const SnapshotReport& snapshot);
+
 /// As open_archive(). Also throws Error if it has no snapshot, or more bytes of files than a
 /// restore holds in memory.
 ArchiveSeen open_backup_archive(const FileBytes& bytes);

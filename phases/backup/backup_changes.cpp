@@ -46,6 +46,9 @@ std::string timer_changes(const BackupTimerState& before, const BackupTimerState
   };
   std::vector<std::string> changes;
   if (!before.timer.empty()) changes = changed_arguments(before, after);
+  if (keeps_changes(before.service) != keeps_changes(after.service))
+    changes.emplace_back(keeps_changes(after.service) ? "etcd's changes are saved every minute"
+                                                      : "etcd's changes are no longer saved");
   const bool was_encrypted = timer_argument(before, "--encrypt") != "none";
   if (was_encrypted && !backup.encrypts()) changes.emplace_back("no longer encrypted");
   if (was_encrypted && is_new("key"))
@@ -135,7 +138,8 @@ void survey_backup_timers(const MachinesFile& file, const Ports& here, const Fle
     machine.retention_changes =
         !before.timer.empty() && differs_in(before, after, {"--keep", "--keep-for"});
     machine.backup_untested = differs_in(before, after, {"backup", "--s3-endpoint", "--encrypt"}) ||
-                              before.checksums != after.checksums;
+                              before.checksums != after.checksums ||
+                              (keeps_changes(after.service) && !keeps_changes(before.service));
   }
 }
 

@@ -15,6 +15,7 @@
 #include "phases/backup/backup_file.h"
 #include "phases/backup/backup_histories.h"
 #include "phases/backup/backup_room.h"
+#include "phases/backup/changes/moment.h"
 #include "phases/backup/open_backup.h"
 #include "phases/backup/stored_data.h"
 #include "snapshot/verify.h"
@@ -53,6 +54,9 @@ BackupDestination::BackupDestination(const BackupRequest& request, Runner& runne
   if (is_s3_url(request.place) ||
       (request.place != "-" && names_directory(absolute(request.place), ports.files)))
     store_.emplace(request.place, request.store, runner);
+  if (!store_ && request.keeps_changes)
+    throw Error(request.place + " is not a directory",
+                "the changes are kept in a directory or a bucket", Exit::usage);
   if (!store_ && request.retention.is_set())
     throw Error(
         fmt::format("{} is not a directory", request.place == "-" ? "-" : absolute(request.place)),
@@ -75,18 +79,15 @@ void BackupDestination::prepare() {
 }
 
 bool BackupDestination::is_own_directory() const {
-  return store_ && Path(store_->location()) / "" == Path(paths::own_backups) / "";
+  return store_ && is_own_backup_directory(store_->location());
 }
 
-void BackupDestination::make_room(const std::string& cluster, std::uint64_t size) {
+void BackupDestination::make_room(const std::function<std::string()>& cluster, std::uint64_t size) {
   if (!is_own_directory()) return;
   const auto& ports = runner_.observed();
-  const auto disk = ports.files.space(paths::own_backups);
-  for (const auto& each : backups_in_the_way(store_->list(), cluster, size, disk)) {
-    store_->remove(each);
-    tell(ports.tell, {Event::Kind::warning, store_->location(each.name),
-                      "removed early, because its disk is short of space"});
-  }
+  remove_for_room(backups_in_the_way(ChangeStore(*store_).backups_with_changes(), cluster(), size,
+                                     ports.files.space(paths::own_backups)),
+                  *store_, ports.tell);
 }
 
 std::optional<StoredBackup> BackupDestination::adopt_newest(
@@ -150,12 +151,28 @@ std::string BackupDestination::reason_to_keep(const std::vector<StoredBackup>& o
   return {};
 }
 
+/// A backup that was taken by hand has no changes. The minutes after it need the one before.
+std::vector<StoredBackup> BackupDestination::surplus(const ChangeStore& changes) const {
+  auto kept = changes.backups_with_changes();
+  auto found = store_->is_remote() ? BackupHistories(kept).surplus(backup_, request_.retention)
+                                   : surplus_backups(kept, backup_, request_.retention);
+  std::erase_if(kept, [&](const StoredBackup& each) {
+    return each.position.cluster != backup_.position.cluster ||
+           std::ranges::count(found, each.name, &StoredBackup::name) > 0;
+  });
+  if (kept.empty() || !changes.chain_of(kept.front().name).files.empty()) return found;
+  std::erase_if(found, [&](const StoredBackup& each) {
+    const auto chain = changes.chain_of(each.name);
+    return !chain.files.empty() && chain.end()->time + kSaveInterval > kept.front().taken;
+  });
+  return found;
+}
+
 void BackupDestination::prune(const SealSource* seal) {
   if (!request_.retention.is_set()) return;
   auto& ports = runner_.observed();
-  const auto surplus = store_->is_remote()
-                           ? BackupHistories(store_->list()).surplus(backup_, request_.retention)
-                           : surplus_backups(store_->list(), backup_, request_.retention);
+  ChangeStore changes(*store_);
+  const auto surplus = this->surplus(changes);
   if (surplus.empty()) return;
   if (const auto why = reason_to_keep(surplus, seal); !why.empty())
     return tell(ports.tell, {Event::Kind::warning, "--keep",
@@ -166,6 +183,7 @@ void BackupDestination::prune(const SealSource* seal) {
   for (const auto& each : surplus) {
     try {
       store_->remove(each);
+      changes.remove_chain(each.name);
     } catch (const ObjectLocked& locked) {
       if (!std::exchange(warned, true))
         tell(ports.tell,

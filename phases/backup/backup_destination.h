@@ -11,6 +11,7 @@
 #include "observe/etcd.h"
 #include "phases/backup/backup_names.h"
 #include "phases/backup/backup_store.h"
+#include "phases/backup/changes/store.h"
 #include "workflow/runner.h"
 
 namespace kcluster {
@@ -25,6 +26,8 @@ struct BackupRequest {
   /// A schedule: no backup is taken if the bucket has one of this cluster since its last time.
   std::string once_per = {};
   std::function<void(std::string_view)> write_out = {};
+  bool keeps_changes = false;  ///< the changes after this backup are saved beside it
+  std::string key_file = {};   ///< the path of the key or the public key, if there is one
 
   bool leaves_machine() const { return place == "-" || is_s3_url(place); }
   BackupNames names() const {
@@ -51,7 +54,7 @@ class BackupDestination {
 
   /// In paths::own_backups, it removes older backups of that cluster if the disk would run short.
   /// Throws Error if there is still no room for one of `size` bytes.
-  void make_room(const std::string& cluster, std::uint64_t size);
+  void make_room(const std::function<std::string()>& cluster, std::uint64_t size);
 
   /// The newest verified backup of that history in the bucket, if `is_recent` accepts its time. It
   /// then takes the place of a new one.
@@ -69,6 +72,7 @@ class BackupDestination {
 
  private:
   bool is_own_directory() const;
+  std::vector<StoredBackup> surplus(const ChangeStore& changes) const;
   std::string reason_to_keep(const std::vector<StoredBackup>& older, const SealSource* seal) const;
 
   const BackupRequest& request_;

@@ -5,12 +5,15 @@
 #include <algorithm>
 
 #include "archive/pinned_bytes.h"
+#include "base/attempt.h"
 #include "base/error.h"
 #include "base/json_in.h"
 #include "base/text.h"
 #include "host/rfc3339.h"
+#include "node/reach.h"
 #include "phases/backup/archive.h"
 #include "phases/backup/backup_store.h"
+#include "phases/backup/changes/snapshot_at.h"
 #include "phases/backup/open_backup.h"
 #include "phases/backup/restore_gaps.h"
 
@@ -26,67 +29,173 @@ void require_named_object(const std::string& url) {
 
 }  // namespace
 
+std::shared_ptr<BackupStore> store_of(const BackupChoice& choice, Runner& runner) {
+  if (choice.file.empty() && choice.control_planes)
+    return std::make_shared<BackupStore>(choice.control_planes, runner);
+  if (choice.file == "-") return nullptr;
+  const auto& files = runner.observed().files;
+  const auto stat = files.look(files.resolved(std::filesystem::absolute(choice.file)));
+  if (!is_s3_url(choice.file) && (!stat || stat->kind != Stat::Kind::folder)) return nullptr;
+  return std::make_shared<BackupStore>(choice.file, choice.store, runner);
+}
+
+std::vector<StoredBackup> candidates_of(const BackupChoice& choice, const BackupStore& store) {
+  auto all = store.candidates(choice.expects_encryption() ? PlainBackups::refused
+                                                          : PlainBackups::accepted);
+  if (all.empty() && store.is_remote())
+    throw Error("there is no backup at " + store.location(),
+                "check the location; `kcluster etcd backups s3://BUCKET/PREFIX` lists them",
+                Exit::usage);
+  if (all.empty() && choice.file.empty())
+    throw Error("no backup specified, and the control planes have none on their disks",
+                "specify a backup that you have kept elsewhere", Exit::usage);
+  return all;
+}
+
+bool is_damage(const Error& error) {
+  return error.exit == Exit::failed && dynamic_cast<const WrongKey*>(&error) == nullptr &&
+         dynamic_cast<const StoreError*>(&error) == nullptr;
+}
+
 BackupFile::BackupFile(const BackupChoice& choice, Runner& runner, const Advance& pace)
     : digest_(choice.skip_hash_check ? Digest::optional : Digest::required) {
-  if (choice.file.empty() && choice.control_planes) {
-    if (!open_newest(BackupStore(choice.control_planes, runner), choice, runner, pace))
-      throw Error("no backup specified, and the control planes have none on their disks",
-                  "specify a backup that you have kept elsewhere", Exit::usage);
-  } else if (choice.file == "-" || !open_location(choice, runner, pace)) {
+  const auto& ports = runner.observed();
+  std::optional<PointInTime> moment;
+  if (!choice.at.empty()) moment = parse_moment(choice.at, ports.clock.now());
+  store_ = store_of(choice, runner);
+  if (!store_ || !open_newest(choice, moment, runner, pace)) {
     name_ = choice.file == "-" ? kStandardInput : std::filesystem::absolute(choice.file).string();
-    open(open_backup(name_, runner.observed(), runner.stop()), choice, runner, pace);
+    open(open_backup(name_, ports, runner.stop()), choice, runner, pace);
+  }
+  if (moment && !stored_) {
+    find_changes_beside(choice, *moment, runner);
+    go_forward_to(*moment, ports, pace);
   }
   if (!is_encrypted() && choice.expects_encryption())
-    tell(runner.observed().tell,
+    tell(ports.tell,
          {Event::Kind::warning, name_,
           "it is not encrypted, so the key was not used; anybody who can write there could have "
           "made it"});
 }
 
-/// False: it is a local path that holds no backups.
-bool BackupFile::open_location(const BackupChoice& choice, Runner& runner, const Advance& pace) {
-  const auto& ports = runner.observed();
-  const auto stat = ports.files.look(ports.files.resolved(std::filesystem::absolute(choice.file)));
-  if (!is_s3_url(choice.file) && (!stat || stat->kind != Stat::Kind::folder)) return false;
-  const BackupStore store(choice.file, choice.store, runner);
-  if (open_newest(store, choice, runner, pace)) return true;
-  if (!store.is_remote()) return false;
-  throw Error("there is no backup at " + store.location(),
-              "check the location; `kcluster etcd backups s3://BUCKET/PREFIX` lists them",
-              Exit::usage);
+BackupFile::BackupFile(const BackupChoice& choice, std::shared_ptr<BackupStore> store,
+                       const StoredBackup& backup, const std::optional<PointInTime>& moment,
+                       Runner& runner, const Advance& pace)
+    : store_(std::move(store)),
+      digest_(choice.skip_hash_check ? Digest::optional : Digest::required) {
+  open_stored(backup, choice, moment, runner, pace);
 }
 
-/// False: the store has none. Only damage is a reason to take an older one.
-bool BackupFile::open_newest(const BackupStore& store, const BackupChoice& choice, Runner& runner,
-                             const Advance& pace) {
-  const auto& ports = runner.observed();
-  const bool only_encrypted = choice.expects_encryption();
-  const auto candidates =
-      store.candidates(only_encrypted ? PlainBackups::refused : PlainBackups::accepted);
+/// False: it is a local directory that holds no backups. Only damage is a reason to take an older
+/// one.
+bool BackupFile::open_newest(const BackupChoice& choice, const std::optional<PointInTime>& moment,
+                             Runner& runner, const Advance& pace) {
+  auto candidates = candidates_of(choice, *store_);
+  if (candidates.empty()) return false;
+  auto wanted = moment || !choice.prefers_latest ? moment : PointInTime();
+  if (candidates.front().name.empty()) wanted.reset();  // the user has named that object
+  if (wanted) candidates = backups_for(*wanted, candidates, ChangeStore(*store_));
   for (const auto& each : candidates) {
-    name_ = store.location(each.name);
-    if (!each.name.empty()) tell(ports.tell, {Event::Kind::notice, "backup", name_});
-    auto file = store.open(each);
     try {
-      const bool is_suspect = only_encrypted && !sealed_kind(*file);
-      if (is_suspect && each.name.empty()) require_named_object(name_);
-      if (is_suspect && !each.name.empty())
-        throw Error(name_ + " has the name of an encrypted backup, but it is not encrypted",
-                    "find out who wrote it; to use it anyway, specify that file");
-      open(std::move(file), choice, runner, pace);
-      if (!archive_ && !each.name.empty())
-        require_sound(examine_snapshot(snapshot(), digest_, pace), name_);
-      warn_if_renamed(each, ports.tell);
-      return true;
+      open_stored(each, choice, wanted, runner, pace);
+      break;
     } catch (const Error& error) {
-      if (error.exit != Exit::failed || dynamic_cast<const WrongKey*>(&error) ||
-          &each == &candidates.back())
-        throw;
-      tell(ports.tell, {Event::Kind::warning, name_,
-                        std::string(error.what()) + "; trying the backup before it"});
+      if (!is_damage(error) || &each == &candidates.back()) throw;
+      tell(runner.observed().tell, {Event::Kind::warning, name_,
+                                    std::string(error.what()) + "; trying the backup before it"});
     }
   }
-  return false;
+  return true;
+}
+
+void BackupFile::open_stored(const StoredBackup& backup, const BackupChoice& choice,
+                             const std::optional<PointInTime>& moment, Runner& runner,
+                             const Advance& pace) {
+  const auto& ports = runner.observed();
+  const bool is_named = backup.name.empty();
+  name_ = store_->location(backup.name);
+  if (!is_named) tell(ports.tell, {Event::Kind::notice, "backup", name_});
+  auto file = store_->open(backup);
+  const bool is_suspect = choice.expects_encryption() && !sealed_kind(*file);
+  if (is_suspect && is_named) require_named_object(name_);
+  if (is_suspect && !is_named)
+    throw Error(name_ + " has the name of an encrypted backup, but it is not encrypted",
+                "find out who wrote it; to use it anyway, specify that file");
+  open(std::move(file), choice, runner, pace);
+  if (is_named) return;
+  if (!archive_) require_sound(examine_snapshot(snapshot(), digest_, pace), name_);
+  warn_if_renamed(backup, ports.tell);
+  stored_ = backup;
+  moment ? go_forward_to(*moment, ports, pace) : describe_changes(ports.tell);
+}
+
+/// For a file that the user has named.
+void BackupFile::find_changes_beside(const BackupChoice& choice, const PointInTime& moment,
+                                     Runner& runner) {
+  const auto slash = name_.rfind('/');
+  stored_ = parse_backup_name(name_.substr(slash + 1));
+  if (!stored_)
+    throw Error("--at needs the changes of a backup, and " + name_ + " has none",
+                "name the directory or bucket of the scheduled backups, or leave out --at",
+                Exit::usage);
+  store_ = std::make_shared<BackupStore>(name_.substr(0, slash + 1), choice.store, runner);
+  backups_for(moment, {*stored_}, ChangeStore(*store_));  // refuses a moment that it does not reach
+}
+
+void BackupFile::describe_changes(const Tell& sink) {
+  const auto chain = attempt([&] { return ChangeStore(*store_).chain_of(stored_->name); });
+  if (!chain || chain->files.empty()) return;
+  const auto end = rfc3339(chain->end()->time);
+  later_changes_ =
+      "its changes are saved up to " + end + "; to use them, add --at latest or --at TIME";
+  if (chain->has_gap())
+    tell(sink, {Event::Kind::warning, name_, "a file of its changes is missing after " + end});
+}
+
+void BackupFile::go_forward_to(const PointInTime& moment, const Ports& ports, const Advance& pace) {
+  const ChangeStore store(*store_);
+  if (store.chain_of(stored_->name).files.empty()) return;
+  ChangeReader changes(store, *stored_, is_encrypted() ? &*key_ : nullptr);
+  MovedSnapshot moved(snapshot(), digest_, name_, temporary_directory(ports), pace);
+  const auto reach = moved.go_forward(changes, moment);
+  const auto ending = fmt::format("the changes of {} end at {}{}{}", name_, rfc3339(reach.time),
+                                  reach.fault.empty() ? "" : ": ", reach.fault);
+  const bool is_near =
+      moment.time && reach.fault.empty() && *moment.time <= reach.time + kSaveInterval;
+  if (!moment.is_latest() && !reach.is_at_moment && !is_near)
+    throw Error(ending, "use that time with --at, or the time of a later backup");
+  if (!reach.fault.empty()) tell(ports.tell, {Event::Kind::warning, "", ending});
+  tell(ports.tell, {Event::Kind::notice, "backup",
+                    fmt::format("with its changes up to {} (revision {})", rfc3339(reach.time),
+                                reach.revision)});
+  take_moved(moved, reach.time);
+}
+
+void BackupFile::go_back_to(std::int64_t revision, Time time, const Ports& ports,
+                            const Advance& pace) {
+  MovedSnapshot moved(snapshot(), digest_, name_, temporary_directory(ports), pace);
+  moved.go_back(revision);
+  take_moved(moved, time);
+}
+
+void BackupFile::take_moved(MovedSnapshot& moved, Time time) {
+  moved_ = archive_ ? moved.as_archive(*archive_, bytes(), time) : moved.as_snapshot();
+  node_.reset();
+  snapshot_ = moved_.get();
+  digest_ = Digest::required;
+  if (!archive_) return;
+  archive_ = open_backup_archive(*moved_);
+  find_snapshot();
+}
+
+std::optional<Reach> BackupFile::read_changes(
+    const std::function<void(const KeyChange&)>& take) const {
+  if (!stored_) return std::nullopt;
+  const ChangeStore store(*store_);
+  if (store.chain_of(stored_->name).files.empty()) return std::nullopt;
+  return ChangeReader(store, *stored_, is_encrypted() ? &*key_ : nullptr)
+      .read(stored_->position.revision, {},
+            [&](const KeyChange& change, const auto&) { take(change); });
 }
 
 BackupFile::BackupFile(const Path& path, const SealSource* seal, const Files& files, Digest digest)
@@ -153,6 +262,7 @@ void BackupFile::open(std::unique_ptr<FileBytes> file, const BackupChoice& choic
   archive_.reset();
   node_.reset();
   unsealed_.reset();
+  moved_.reset();
   file_ = std::move(file);
   if (const auto kind = sealed_kind(*file_)) {
     if (!key_) key_ = choice.read_key(name_, *kind, runner);
@@ -167,6 +277,10 @@ void BackupFile::open(std::unique_ptr<FileBytes> file, const BackupChoice& choic
 void BackupFile::open_archive(const Advance& pace) {
   archive_ = open_backup_archive(bytes());
   check_archive(*archive_, bytes(), archive::backup, pace);
+  find_snapshot();
+}
+
+void BackupFile::find_snapshot() {
   const auto* entry = archive_->find(archive::snapshot_name);
   section_ = std::make_unique<SectionBytes>(bytes(), entry->offset, entry->size);
   snapshot_ = section_.get();

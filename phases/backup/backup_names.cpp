@@ -16,11 +16,7 @@ constexpr std::size_t kClusterDigits = 12, kStampSize = 16;
 /// with the one that these values give.
 std::optional<StoredBackup> read_middle(const std::string& middle) {
   const auto parts = split(middle, '-');
-  const auto& stamp = parts.front();
-  if (stamp.size() != kStampSize) return std::nullopt;
-  const auto taken =
-      parse_time(fmt::format("{}-{}-{}:{}:{}", stamp.substr(0, 4), stamp.substr(4, 2),
-                             stamp.substr(6, 5), stamp.substr(11, 2), stamp.substr(13)));
+  const auto taken = parse_time_stamp(parts.front());
   if (!taken) return std::nullopt;
   StoredBackup backup{.taken = *taken};
   if (parts.size() != 3) return backup;
@@ -47,6 +43,12 @@ std::string time_stamp(Time now) {
   auto stamp = rfc3339(now);  // 2026-11-21T20:00:00Z
   std::erase_if(stamp, [](char c) { return c == '-' || c == ':'; });
   return stamp;
+}
+
+std::optional<Time> parse_time_stamp(const std::string& stamp) {
+  if (stamp.size() != kStampSize) return std::nullopt;
+  return parse_time(fmt::format("{}-{}-{}:{}:{}", stamp.substr(0, 4), stamp.substr(4, 2),
+                                stamp.substr(6, 5), stamp.substr(11, 2), stamp.substr(13)));
 }
 
 std::string backup_name(const BackupNames& names, Time now, const BackupPosition& position) {
@@ -107,7 +109,7 @@ std::vector<StoredBackup> surplus_backups(const std::vector<StoredBackup>& all,
     const bool young = (retention.keep_for > Seconds(0) && age < retention.keep_for) ||
                        (!each->verified && age < std::chrono::days(1));
     if (!counted && !young) surplus.insert(surplus.begin(), *each);
-    if (each->verified) ++newer;
+    if (each->verified && !each->is_extra) ++newer;
   }
   return surplus;
 }

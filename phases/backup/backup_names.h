@@ -32,6 +32,8 @@ std::string short_cluster_id(std::string id);
 
 /// As the names of backups and restores have a time: "20261121T200000Z".
 std::string time_stamp(Time now);
+/// Lenient: it does not look at the letters.
+std::optional<Time> parse_time_stamp(const std::string& stamp);
 
 /// The file of a backup that begins now. In a bucket, in paths::own_backups, and without the
 /// private key, its name has the position, too: "kcluster-TIME-CLUSTER-REVISION.tar".
@@ -46,6 +48,7 @@ struct StoredBackup {
   std::uint64_t size = 0;
   bool verified = true;                                 ///< false: its upload was never read back
   std::optional<Time> stored = {}, history_began = {};  ///< by the clock of a bucket's store
+  bool is_extra = false;  ///< taken out of turn after a gap in the changes
 };
 
 /// Whether a file of that name, whoever chose it, is probably a backup.
@@ -71,7 +74,7 @@ struct Retention {
 
 /// Those of `all`, oldest first, that may go now that `newest` is there: only backups of its kind
 /// and cluster, and never itself, whatever the clock said when the others were taken. Unverified
-/// ones take no place among the newest, and go after a day.
+/// ones take no place among the newest, and go after a day. Extra ones take no place either.
 std::vector<StoredBackup> surplus_backups(const std::vector<StoredBackup>& all,
                                           const StoredBackup& newest, const Retention& retention);
 

@@ -6,6 +6,7 @@
 
 #include "base/error.h"
 #include "kubernetes/paths.h"
+#include "phases/backup/changes/store.h"
 #include "report/columns.h"
 
 namespace kcluster {
@@ -37,6 +38,27 @@ std::vector<StoredBackup> backups_in_the_way(const std::vector<StoredBackup>& al
       fmt::format("the disk of {} has {} free; a backup needs {}, and {} must stay free",
                   paths::own_backups, bytes_text(disk.free), bytes_text(size), bytes_text(least)),
       "free some space, or set backup.directory or backup.destination in the Machines file");
+}
+
+std::vector<StoredBackup> backups_in_the_way_of_changes(const std::vector<StoredBackup>& all,
+                                                        const std::string& cluster,
+                                                        std::uint64_t size, const Space& disk) {
+  const bool is_short = disk.free < reserve_of(disk);
+  return backups_in_the_way(is_short ? std::vector<StoredBackup>() : all, cluster, size, disk);
+}
+
+void remove_for_room(const std::vector<StoredBackup>& backups, BackupStore& store,
+                     const Tell& sink) {
+  for (const auto& each : backups) {
+    store.remove(each);
+    ChangeStore(store).remove_chain(each.name);
+    tell(sink, {Event::Kind::warning, store.location(each.name),
+                "removed early, because its disk is short of space"});
+  }
+}
+
+bool is_own_backup_directory(const std::string& location) {
+  return Path(location) / "" == Path(paths::own_backups) / "";
 }
 
 }  // namespace kcluster

@@ -3,7 +3,7 @@
 #include <vector>
 
 #include "host/files.h"
-#include "phases/backup/backup_names.h"
+#include "phases/backup/backup_store.h"
 
 namespace kcluster {
 
@@ -13,5 +13,18 @@ namespace kcluster {
 std::vector<StoredBackup> backups_in_the_way(const std::vector<StoredBackup>& all,
                                              const std::string& cluster, std::uint64_t size,
                                              const Space& disk);
+
+/// The same for a file of changes. On a disk that is short of space anyway, none has to go: that
+/// would cost a backup every minute.
+std::vector<StoredBackup> backups_in_the_way_of_changes(const std::vector<StoredBackup>& all,
+                                                        const std::string& cluster,
+                                                        std::uint64_t size, const Space& disk);
+
+/// Removes them with their changes, and warns of each.
+void remove_for_room(const std::vector<StoredBackup>& backups, BackupStore& store,
+                     const Tell& sink);
+
+/// Whether it is paths::own_backups, the only place whose disk kcluster watches.
+bool is_own_backup_directory(const std::string& location);
 
 }  // namespace kcluster

@@ -10,7 +10,6 @@
 #include "archive/unpack.h"
 #include "base/attempt.h"
 #include "base/error.h"
-#include "base/parallel.h"
 #include "base/text.h"
 #include "host/files.h"
 #include "host/memory_stream.h"
@@ -25,8 +24,6 @@
 #include "phases/backup/open_backup.h"
 #include "phases/backup/store_access.h"
 #include "pki/digest.h"
-#include "report/columns.h"
-#include "report/tokens.h"
 #include "s3/access.h"
 
 namespace kcluster {
@@ -78,19 +75,6 @@ void require_one_cluster(const std::vector<StoredBackup>& all, const BackupStore
     error.findings.push_back({Finding::Weight::error, "cluster " + cluster, "",
                               "its newest is " + store.location(name), ""});
   throw error;
-}
-
-std::string history_label(const BackupHistory& history) {
-  if (!history.id.empty() || history.cluster.empty()) return history.id;
-  return fmt::format("to-revision-{}", history.revision());
-}
-
-/// By the backups' names.
-std::map<std::string, std::string> history_labels(const BackupHistories& histories) {
-  std::map<std::string, std::string> labels;
-  for (const auto& history : histories.all())
-    for (const auto& each : history.backups) labels[each.name] = history_label(history);
-  return labels;
 }
 
 std::string history_text(const BackupHistory& history, const BackupStore& store) {
@@ -252,21 +236,66 @@ bool BackupStore::is_encrypted(const StoredBackup& backup) const {
 
 std::unique_ptr<FileBytes> BackupStore::open(const StoredBackup& backup) const {
   const auto& ports = runner_.observed();
-  if (control_planes_) {
-    auto file = std::make_unique<TemporaryFile>(temporary_directory(ports));
-    control_planes_->download(backup.name, [&](std::string_view piece) { file->append(piece); });
-    return unpack_backup(std::move(file), location(backup.name), ports, runner_.stop());
+  if (!bucket_ && !control_planes_)
+    return open_backup(location(backup.name), ports, runner_.stop());
+  return unpack_backup(fetch(backup.name, backup.size), location(backup.name), ports,
+                       runner_.stop());
+}
+
+std::unique_ptr<FileBytes> BackupStore::fetch(const std::string& path, std::uint64_t size) const {
+  const auto& ports = runner_.observed();
+  if (!bucket_ && !control_planes_) {
+    auto local = ports.files.open(directory_ / path);
+    if (!local) throw Error("there is no file " + location(path));
+    return local;
   }
-  if (!bucket_) return open_backup(location(backup.name), ports, runner_.stop());
-  if (backup.size > kLargestUnpacked)
-    throw Error(
-        fmt::format("{} is larger than {} GiB", location(backup.name), kLargestUnpacked >> 30),
-        "specify another backup");
+  if (size > kLargestUnpacked)
+    throw Error(fmt::format("{} is larger than {} GiB", location(path), kLargestUnpacked >> 30),
+                "specify another backup");
   auto file = std::make_unique<TemporaryFile>(temporary_directory(ports));
-  bucket_->download(
-      {key_of(backup.name), backup.size}, [&](std::string_view piece) { file->append(piece); },
-      told_advance("download", ports.tell, runner_.stop()));
-  return unpack_backup(std::move(file), location(backup.name), ports, runner_.stop());
+  const auto take = [&](std::string_view piece) { file->append(piece); };
+  if (control_planes_)
+    control_planes_->download(path, take);
+  else
+    bucket_->download({key_of(path), size}, take,
+                      told_advance("download", ports.tell, runner_.stop()));
+  return file;
+}
+
+std::map<std::string, std::uint64_t> BackupStore::files_in(const std::string& directory) const {
+  std::map<std::string, std::uint64_t> sizes;
+  const auto& files = runner_.observed().files;
+  if (control_planes_) {
+    for (const auto& name : control_planes_->list_beside(directory)) sizes[name] = 0;
+  } else if (bucket_) {
+    const auto prefix = key_of(directory + "/");
+    for (const auto& each : bucket_->list(prefix))
+      sizes[each.key.substr(prefix.size())] = each.size;
+  } else {
+    for (const auto& name : files.list(directory_ / directory).value_or(std::vector<std::string>()))
+      sizes[name] = files.look(directory_ / directory / name).value_or(Stat()).size;
+  }
+  return sizes;
+}
+
+void BackupStore::put(const std::string& path, const FileBytes& file) {
+  if (bucket_) {
+    bucket_->upload(key_of(path), file, {});
+    read_back(path, file);
+    return;
+  }
+  auto& files = runner_.ports().files;
+  const auto directory = (directory_ / path).parent_path();
+  files.make_dir(directory, 0700);
+  for (const auto& name : files.list(directory).value_or(std::vector<std::string>()))
+    if (name.starts_with(".kcluster-")) files.remove_left(directory / name);  // of a killed run
+  const auto stored = files.create(directory_ / path, {0600, Secrecy::secret});
+  read_pieces(file, 0, file.size(), [&](std::string_view piece) { stored->append(piece); });
+  stored->keep();
+}
+
+void BackupStore::erase(const std::string& path) {
+  bucket_ ? bucket_->remove(key_of(path)) : runner_.ports().files.remove(directory_ / path);
 }
 
 /// Their parts cost money. Not every store lists them, and not every key may.
@@ -343,42 +372,12 @@ void BackupStore::remove(const StoredBackup& backup) {
   if (backup.verified) bucket_->remove(key_of(backup.name) + kReceipt);
   bucket_->remove(key_of(backup.name));
   if (!backup.position.history.empty()) bucket_->remove(marker_key(backup));
+  if (listed_) std::erase_if(*listed_, [&](const auto& each) { return each.name == backup.name; });
 }
 
-void report_backups(const std::string& location, const S3Options& options, Runner& runner) {
-  auto& ports = runner.observed();
-  const BackupStore store(location, options, runner);
-  if (!store.is_remote() && !ports.files.list(store.location()))
-    throw Error("there is no directory " + store.location(),
-                "specify a directory, or s3://BUCKET/PREFIX", Exit::usage);
-  Json list = Json::array();
-  Rows rows{{"NAME", "AGE", "SIZE", "ENCRYPTED", "VERIFIED", "HISTORY"}};
-  const auto all = store.list();
-  auto labels = history_labels(BackupHistories(all));
-  const auto yes_no = [](bool value) { return value ? "yes" : "no"; };
-  constexpr std::size_t kReadsAtOnce = 16;
-  std::vector<char> are_encrypted(all.size());
-  in_parallel(all.size(), kReadsAtOnce,
-              [&](std::size_t i) { are_encrypted[i] = store.is_encrypted(all[i]) ? 1 : 0; });
-  for (std::size_t i = 0; const auto& each : all) {
-    const bool encrypted = are_encrypted[i++] != 0;
-    list.push_back({{"file", store.location(each.name)},
-                    {"taken", rfc3339(each.taken)},
-                    {"bytes", each.size},
-                    {"encrypted", encrypted},
-                    {"verified", each.verified}});
-    if (!each.position.cluster.empty())
-      list.back().update({{"cluster", each.position.cluster},
-                          {"revision", each.position.revision},
-                          {"history", labels[each.name]}});
-    rows.push_back({each.name,
-                    short_span(std::chrono::floor<Seconds>(ports.clock.now() - each.taken)),
-                    size_text(static_cast<std::int64_t>(each.size)), yes_no(encrypted),
-                    yes_no(each.verified), or_dash(labels[each.name])});
-  }
-  ports.report.results.push_back(
-      {"backups", list,
-       list.empty() ? "there is no backup in " + store.location() + "\n" : columns(rows)});
+std::string history_label(const BackupHistory& history) {
+  if (!history.id.empty() || history.cluster.empty()) return history.id;
+  return fmt::format("to-revision-{}", history.revision());
 }
 
 }  // namespace kcluster

@@ -1,4 +1,5 @@
 #pragma once
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -12,6 +13,7 @@
 namespace kcluster {
 
 class ControlPlaneBackups;
+struct BackupHistory;
 
 enum class PlainBackups { accepted, refused };
 
@@ -51,6 +53,14 @@ class BackupStore {
 
   void remove(const StoredBackup& backup);
 
+  /// For what lies beside the backups; paths are relative to the location. The sizes, by name. A
+  /// control plane does not tell those.
+  std::map<std::string, std::uint64_t> files_in(const std::string& directory) const;
+  std::unique_ptr<FileBytes> fetch(const std::string& path, std::uint64_t size) const;
+  /// Only its owner can read it. It is read back from a bucket.
+  void put(const std::string& path, const FileBytes& file);
+  void erase(const std::string& path);
+
  private:
   std::string key_of(const std::string& name) const;
   std::string marker_key(const StoredBackup& backup) const;
@@ -69,7 +79,7 @@ class BackupStore {
   mutable std::vector<StoredBackup> stray_markers_;  ///< their backups are not there
 };
 
-/// `kcluster etcd backups`.
-void report_backups(const std::string& location, const S3Options& options, Runner& runner);
+/// "to-revision-N" for a history that has no ID.
+std::string history_label(const BackupHistory& history);
 
 }  // namespace kcluster

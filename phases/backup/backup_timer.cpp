@@ -8,8 +8,10 @@
 #include "node/timer_unit.h"
 #include "phases/backup/open_backup.h"
 #include "phases/backup/store_access.h"
+#include "plan/backup_timer_argument.h"
 #include "s3/no_credentials.h"
 #include "status/backup_timer.h"
+#include "status/saved_changes.h"
 
 namespace kcluster {
 namespace {
@@ -52,6 +54,18 @@ void write_timer_files(const BackupTimerPlan& plan, Files& files) {
       files.remove(kBackupTimerFiles / name);
 }
 
+void install_changes_timer(std::vector<std::string> command, Ports& ports) {
+  std::ranges::replace(command, std::string(kKeepChangesFlag), "--changes-only");
+  install_timer({etcd_changes_timer, changes_service(command), changes_timer(),
+                 "run `kcluster etcd backup --changes-only` every minute"},
+                ports.files, ports.system, ports.tell);
+}
+
+void remove_changes_timer(Ports& ports) {
+  remove_timer(etcd_changes_timer, ports.files, ports.system);
+  forget_saved_changes(ports.files);
+}
+
 }  // namespace
 
 BackupTimerPlan plan_backup_timer(const BackupRequest& request, const BackupKeyFile& key,
@@ -73,6 +87,7 @@ BackupTimerPlan plan_backup_timer(const BackupRequest& request, const BackupKeyF
   else if (remote)
     words.emplace_back("--no-encrypt");
   if (request.drill) words.emplace_back("--drill");
+  if (request.keeps_changes) words.emplace_back(kKeepChangesFlag);
   add_etcd_flags(request.access, words);
   if (remote) {
     words.insert(words.end(), {"--once-per", schedule});
@@ -100,11 +115,14 @@ void install_backup_timer(const BackupRequest& request, const BackupKeyFile& key
                        "schedule `kcluster etcd backup`"};
   write_timer_files(plan, ports.files);
   note_backup_conflict("", ports.files);
+  // First, because `apply` sees only in the other unit whether this one is there.
+  request.keeps_changes ? install_changes_timer(command, ports) : remove_changes_timer(ports);
   install_timer(unit, ports.files, ports.system, ports.tell);
   ports.report.results.push_back(timer_result(etcd_backup_timer, schedule, command));
 }
 
 void remove_backup_timer(Ports& ports) {
+  remove_changes_timer(ports);
   remove_timer(etcd_backup_timer, ports.files, ports.system);
   ports.files.remove(paths::backup_due);
   write_timer_files({}, ports.files);

@@ -33,6 +33,17 @@ void ControlPlaneBackups::list_on(const std::string& machine, std::vector<Stored
         places_[name] = {machine, directory / name};
         all.push_back(*std::move(backup));
       }
+  for (const auto& directory : directories) directories_.emplace(machine, directory);
+}
+
+std::vector<std::string> ControlPlaneBackups::list_beside(const std::string& directory) {
+  std::vector<std::string> names;
+  for (const auto& [machine, parent] : directories_)
+    for (const auto& name : fleet_.at(machine).list(parent / directory)) {
+      places_[directory + "/" + name] = {machine, parent / directory / name};
+      names.push_back(name);
+    }
+  return names;
 }
 
 std::string ControlPlaneBackups::location(const std::string& name) const {

@@ -1,5 +1,6 @@
 #pragma once
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -19,7 +20,9 @@ class ControlPlaneBackups {
 
   /// Warns of each control plane that it cannot ask.
   std::vector<StoredBackup> list();
-  /// Of one that list() has returned: "MACHINE:PATH".
+  /// The names in that directory beside the backups, after list().
+  std::vector<std::string> list_beside(const std::string& directory);
+  /// Of a backup that list() has returned, or of "DIRECTORY/NAME": "MACHINE:PATH".
   std::string location(const std::string& name) const;
   void download(const std::string& name, const TakeBytes& take) const;
 
@@ -33,6 +36,7 @@ class ControlPlaneBackups {
   const MachinesFile& file_;
   Fleet& fleet_;
   std::map<std::string, Place> places_;
+  std::set<std::pair<std::string, Path>> directories_;  ///< each after its machine
 };
 
 /// Replaces an empty location by the directory of this node's scheduled backups. Throws Error (exit

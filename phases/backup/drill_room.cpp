@@ -121,8 +121,8 @@ DrillRoom::DrillRoom(const Path& work_folder, const Ports& ports, Turn turn)
   take_lock(ports);
   check_place(path_, files_, system.facts().uid);  // a sweeper may have removed it meanwhile
   empty_drill_directory(path_, files_);
-  if (turn_ == Turn::gives_way) files_.write(path_ / kGivesWay, "", {0600});
   start_drill_sweeper(path_, files_, system);
+  if (turn_ == Turn::gives_way) attempt([&] { files_.write(path_ / kGivesWay, "", {0600}); });
   oom_score_.emplace();  // after the sweeper's start, which must not inherit it
   // A laptop has no such directory, and a full disk there is a reason for another work directory.
   attempt([&] {

@@ -9,6 +9,7 @@
 #include "kubernetes/paths.h"
 #include "node/cluster_objects.h"
 #include "phases/backup/plan/fleet.h"
+#include "plan/backup_timer_argument.h"
 
 namespace kcluster {
 namespace {
@@ -17,6 +18,11 @@ namespace {
 bool awaits_first_timer(const SeenMachine& machine) {
   return machine.spec.control_plane && machine.facts && machine.facts->owes_backup &&
          !has_backup_timer(machine);
+}
+
+bool has_timer_without_changes(const SeenMachine& machine) {
+  return machine.spec.control_plane && has_backup_timer(machine) &&
+         !keeps_changes(machine.facts->backup_timer.service);
 }
 
 }  // namespace
@@ -35,9 +41,12 @@ bool has_own_backups_record(const Client& api) {
 void choose_default_backups(const Survey& survey, MachinesFile& file) {
   const bool has_default = !survey.exists || survey.has_own_backups ||
                            std::ranges::any_of(survey.machines, awaits_first_timer);
-  if (!has_default || file.enables_backups == false) return;
-  if (!file.backup) file.backup.emplace().is_implied = true;
-  if (!file.backup->names_directory) file.backup->directory = paths::own_backups;
+  if (has_default && file.enables_backups != false) {
+    if (!file.backup) file.backup.emplace().is_implied = true;
+    if (!file.backup->names_directory) file.backup->directory = paths::own_backups;
+  }
+  if (file.backup && !file.backup->changes)
+    file.backup->changes = std::ranges::none_of(survey.machines, has_timer_without_changes);
 }
 
 std::string advice_on_single_copy(const MachinesFile& file, const Survey& survey) {

@@ -135,7 +135,8 @@ BackupTimerPlan plan_file_backups(const MachinesFile& file, const Ports& here) {
       .encrypt = backup.encrypts(),
       .retention = {backup.keep, backup.keep_for},
       .store = backup.store,
-      .drill = backup.drill};
+      .drill = backup.drill,
+      .keeps_changes = backup.changes == true};
   const BackupKeyFile key{kBackupTimerFiles / "key", !backup.public_key.empty()};
   auto plan = plan_backup_timer(request, key, backup.schedule, here);
   if (!request.encrypt) return plan;

@@ -17,6 +17,7 @@
 #include "observe/stored_configuration.h"
 #include "phases/backup/archive.h"
 #include "phases/backup/backup_destination.h"
+#include "phases/backup/changes/keeper.h"
 #include "phases/backup/drill_backup.h"
 #include "phases/backup/observe/other_control_planes.h"
 #include "phases/backup/report/snapshot.h"
@@ -143,10 +144,12 @@ class Backup {
     return true;
   }
 
-  void take(const SealSource* seal) {
+  enum class Occasion { asked, gap };
+
+  void take(const SealSource* seal, Occasion occasion) {
     auto& ports = runner_.ports();
     destination_.prepare();
-    destination_.make_room(live_cluster_id(health_, etcd_),
+    destination_.make_room([&] { return live_cluster_id(health_, etcd_); },
                            static_cast<std::uint64_t>(member_.status->db_size));
     tell(ports.tell,
          {Event::Kind::began, "backup", "the database of " + member_label(member_.member)});
@@ -161,6 +164,8 @@ class Backup {
     ports.report.results.push_back({"cluster", taken.cluster, ""});
     ports.report.results.push_back({"history", taken.history, ""});
     ports.report.results.push_back({"hasQuorum", taken.has_quorum, ""});
+    if (request_.keeps_changes) begin_changes(taken, seal, occasion);
+    if (occasion == Occasion::gap) return;
     if (request_.drill) {
       const auto seen =
           drill_opened({.tolerates_unreadable = true}, written(seal), destination_.name(), runner_);
@@ -173,6 +178,18 @@ class Backup {
   }
 
  private:
+  /// The backup is good without them, and the timer then goes on with the one before.
+  void begin_changes(const BackupPosition& taken, const SealSource* seal, Occasion occasion) {
+    const auto begun = attempt([&] {
+      ChangeKeeper(request_, etcd_, seal, runner_)
+          .begin(Path(destination_.name()).filename(), std::max<std::int64_t>(taken.revision, 1),
+                 occasion == Occasion::gap);
+    });
+    if (!begun)
+      tell(runner_.ports().tell, {Event::Kind::warning, destination_.name(),
+                                  "the changes after it are not saved: " + begun.why});
+  }
+
   bool has_gaps() const {
     return std::ranges::any_of(runner_.ports().report.results, [](const Result& each) {
       return each.name == "gaps" && !each.value.empty();
@@ -230,6 +247,22 @@ std::unique_ptr<ClusterLock> await_turn(Runner& runner) {
   return lock;
 }
 
+std::shared_ptr<Etcd> etcd_of(const BackupRequest& request, const Ports& ports) {
+  auto access = etcd_access(reach_etcd(request.access, ports.files), ports.files);
+  access.largest_response = kLargestEvent;
+  return ports.etcd(access);
+}
+
+/// Returns why they cannot go on; "" if they are saved.
+std::string try_to_save(ChangeKeeper& keeper) {
+  try {
+    keeper.save();
+    return "";
+  } catch (const ChangesEnded& ended) {
+    return ended.what();
+  }
+}
+
 }  // namespace
 
 void note_for_status(const LastBackup& backup, BackupEvent event, Runner& runner) {
@@ -249,7 +282,7 @@ void take_backup(const BackupRequest& request, const std::function<SealSource()>
   const bool in_turn = !request.once_per.empty() && !runner.dry_run();
   const auto turn = in_turn ? await_turn(runner) : nullptr;
   BackupDestination destination(request, runner);
-  const auto etcd = ports.etcd(etcd_access(reach_etcd(request.access, ports.files), ports.files));
+  const auto etcd = etcd_of(request, ports);
   Backup backup(request, *etcd, destination, runner);
   if (runner.dry_run())
     return ports.report.results.push_back(rehearsal(backup.member(), destination.name()));
@@ -257,7 +290,30 @@ void take_backup(const BackupRequest& request, const std::function<SealSource()>
   std::optional<SealSource> seal;
   if (request.encrypt) seal = read_key();
   runner.record_change();
-  backup.take(seal ? &*seal : nullptr);
+  backup.take(seal ? &*seal : nullptr, Backup::Occasion::asked);
+}
+
+void save_changes(const BackupRequest& request, const std::function<SealSource()>& read_key,
+                  Runner& runner) {
+  auto& ports = runner.observed();
+  runner.keep_no_log();
+  const auto etcd = etcd_of(request, ports);
+  const auto key = request.encrypt ? std::optional(read_key()) : std::nullopt;
+  const auto* seal = key ? &*key : nullptr;
+  ChangeKeeper keeper(request, *etcd, seal, runner);
+  const auto gap = try_to_save(keeper);
+  if (gap.empty()) return;
+  const auto busy = keeper.prepare_backup(live_cluster_id(look_at_health(*etcd), *etcd));
+  if (!busy.empty())
+    return tell(ports.tell, {Event::Kind::notice, gap, "the next backup has to wait: " + busy});
+  const auto turn = is_s3_url(request.place) ? await_turn(runner) : nullptr;
+  if (ChangeKeeper after_turn(request, *etcd, seal, runner);
+      turn && try_to_save(after_turn).empty())
+    return;  // another control plane has closed the gap
+  tell(ports.tell, {Event::Kind::notice, gap, "taking a backup"});
+  BackupDestination destination(request, runner);
+  runner.record_change();
+  Backup(request, *etcd, destination, runner).take(seal, Backup::Occasion::gap);
 }
 
 }  // namespace kcluster

@@ -1,5 +1,7 @@
 #include "phases/etcd/commands.h"
 
+#include <fmt/format.h>
+
 #include "base/json_in.h"
 #include "etcd/health.h"
 #include "host/output_file.h"
@@ -9,6 +11,7 @@
 #include "node/reach.h"
 #include "phases/backup/report/snapshot.h"
 #include "report/etcd.h"
+#include "status/backup_timer.h"
 
 namespace kcluster {
 namespace {
@@ -60,8 +63,20 @@ void verify_backup(const BackupChoice& choice, Runner& runner,
     ports.report.results.push_back(archive_result(*seen, age_of(*seen, ports.clock)));
   const auto seen = examine_snapshot(backup.snapshot(), backup.digest(), pace);
   ports.report.results.push_back(snapshot_result(seen, backup.name()));
+  const auto reach = backup.read_changes([](const KeyChange&) {});
+  if (reach)
+    ports.report.results.push_back(
+        {"changes",
+         {{"time", rfc3339(reach->time)}, {"revision", reach->revision}, {"fault", reach->fault}},
+         fmt::format("its changes are intact up to {} (revision {})\n", rfc3339(reach->time),
+                     reach->revision)});
   show_result();
   require_sound(seen, backup.name());
+  if (reach && !reach->fault.empty() && choice.at.empty())
+    throw Error("its later changes cannot be used: " + reach->fault,
+                fmt::format("the backup itself is good; to begin the changes again, on a control "
+                            "plane: systemctl start {}",
+                            etcd_backup_timer));
 }
 
 void decrypt_backup(const BackupChoice& choice, const std::string& target,

@@ -140,7 +140,9 @@ class RecoveryStart {
   }
 
   void open_named() {
-    backup_.emplace(options_.restore.backup, runner_, pace_);
+    auto choice = options_.restore.backup;
+    choice.prefers_latest = !known_.has_quorum;  // a living cluster is restored to undo something
+    backup_.emplace(choice, runner_, pace_);
     name_ = backup_->name();
     archived_ = backup_->source({}).archived;
   }
@@ -362,6 +364,7 @@ class RecoveryStart {
                       rehearses() ? "would be lost in a real recovery" : "is lost",
                       short_span(std::chrono::floor<Seconds>(members_.here.clock.now() - *taken)));
     }
+    if (const auto& later = backup_->later_changes(); !later.empty()) result.words += later + "\n";
     if (options_.from_member) result.words += member_data_text(member_) + "\n";
     const auto revision = std::max(seen.contents.revision, seen.contents.compacted);
     if (const auto newer = options_.from_member ? newer_backup(revision) : newer_member(revision);
@@ -535,7 +538,11 @@ class RecoveryStart {
 std::string asked_backup(const ClusterRestoreOptions& options) {
   const auto& name = options.restore.backup.file;
   if (options.from_member) return kFromMember;
-  return is_s3_url(name) ? S3Location::parse(name).url() : name == "-" ? name : absolute(name);
+  const auto& at = options.restore.backup.at;
+  const auto place = is_s3_url(name) ? S3Location::parse(name).url()
+                     : name == "-"   ? name
+                                     : absolute(name);
+  return at.empty() ? place : place + " --at " + at;
 }
 
 std::optional<ApprovedRecovery> begin_cluster_recovery(const ClusterRestoreOptions& options,

@@ -481,7 +481,9 @@ void restore_with_pki(const RestoreOptions& options, Runner& runner,
   auto& ports = runner.observed();
   require_new_machine(ports.files);
   const auto pace = told_advance("verify", ports.tell, runner.stop());
-  const BackupFile backup(options.backup, runner, pace);
+  auto choice = options.backup;
+  choice.prefers_latest = options.plan_file.empty();  // a plan is for one snapshot
+  const BackupFile backup(choice, runner, pace);
   archived_control_plane(backup);
   auto source = backup.source(pace);
   const auto snapshot = examine_for_restore(source, backup.name(), *source.archived);

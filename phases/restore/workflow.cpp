@@ -113,6 +113,8 @@ void restore_here(const RestoreOptions& options, const Confirm& confirm, Runner&
   const auto pace = told_advance("restore", ports.tell, runner.stop());
   const BackupFile backup(options.backup, runner, pace);
   const auto source = backup.source(pace);
+  if (const auto& later = backup.later_changes(); !later.empty())
+    tell(ports.tell, {Event::Kind::notice, "backup", later});
   runner.lock_node();
   const auto settled = settle_restore(options, backup, source, ports);
   if (runner.dry_run()) {

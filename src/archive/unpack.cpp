@@ -96,6 +96,29 @@ void gunzip(const FileBytes& bytes, const std::string& path, const TakeBytes& ta
   reader.extract([](const std::string&, std::string_view) { return true; }, take);
 }
 
+std::string gzipped(std::string_view bytes) {
+  std::string packed;
+  const auto take = [](::archive*, void* to, const void* piece, std::size_t size) {
+    static_cast<std::string*>(to)->append(static_cast<const char*>(piece), size);
+    return static_cast<la_ssize_t>(size);
+  };
+  const std::unique_ptr<::archive, int (*)(::archive*)> out{archive_write_new(),
+                                                            archive_write_free};
+  const std::unique_ptr<archive_entry, void (*)(archive_entry*)> entry{archive_entry_new(),
+                                                                       archive_entry_free};
+  archive_entry_set_filetype(entry.get(), AE_IFREG);
+  const bool is_written =
+      archive_write_add_filter_gzip(out.get()) == ARCHIVE_OK &&
+      archive_write_set_format_raw(out.get()) == ARCHIVE_OK &&
+      archive_write_set_bytes_per_block(out.get(), 0) == ARCHIVE_OK &&
+      archive_write_open(out.get(), &packed, nullptr, take, nullptr) == ARCHIVE_OK &&
+      archive_write_header(out.get(), entry.get()) == ARCHIVE_OK &&
+      archive_write_data(out.get(), bytes.data(), bytes.size()) == std::ssize(bytes) &&
+      archive_write_close(out.get()) == ARCHIVE_OK;
+  if (!is_written) throw Error("cannot compress with gzip");
+  return packed;
+}
+
 void untar(const FileBytes& bytes, const std::string& path, const Wants& wants,
            const TakeBytes& take) {
   Reader reader(bytes, path);

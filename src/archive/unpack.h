@@ -20,6 +20,8 @@ void gunzip(const FileBytes& bytes, const std::string& path, const TakeBytes& ta
 void untar(const FileBytes& bytes, const std::string& path, const Wants& wants,
            const TakeBytes& take);
 
+std::string gzipped(std::string_view bytes);
+
 /// Throws Error, naming `source`, unless the tar file has only regular files and directories, each
 /// at or below one of these absolute paths.
 void require_only_paths(const FileBytes& tar, const std::string& source,

@@ -282,6 +282,7 @@ class Decoder : MachinesReader {
     else if (!at("/backup/keepFor").empty())
       invalid("/backup/keepFor", "duration", "use one such as 30d or 72h");
     backup.drill = value_in(yaml_.root, "/backup/drill") == true;
+    take::boolean(value_in(yaml_.root, "/backup"), "changes", backup.changes);
     backup_keys(backup);
     backup_destination(backup);
   }

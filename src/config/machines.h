@@ -47,8 +47,9 @@ struct BackupSchedule {
   S3Options store = {};
   std::string key_file = {}, public_key = {};  ///< on the machine that reads the file
   bool drill = false;
-  bool names_directory = false;  ///< else the survey may choose paths::own_backups
-  bool is_implied = false;       ///< the file has no key `backup`, so no timer is changed
+  std::optional<bool> changes = {};  ///< absent: the survey chooses
+  bool names_directory = false;      ///< else the survey may choose paths::own_backups
+  bool is_implied = false;           ///< the file has no key `backup`, so no timer is changed
 
   bool encrypts() const { return !key_file.empty() || !public_key.empty(); }
 };

@@ -46,6 +46,11 @@ constexpr Field kBackup[] = {
      boolean,
      {},
      "false removes the timers; default: true with any other key here, and for a new cluster"},
+    {"changes",
+     boolean,
+     {},
+     "also save etcd's changes every minute; default: true, unless the cluster already has backup "
+     "timers without them"},
     {"schedule", text, {}, "schedule in systemd.time(7) format; default: daily"},
     {"keep",
      integer,

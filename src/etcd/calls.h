@@ -9,6 +9,7 @@ using namespace etcdserverpb;  // NOLINT: the messages' own names
 constexpr auto kChanges = Effect::changes;
 
 inline constexpr Rpc<RangeRequest, RangeResponse> range{"/etcdserverpb.KV/Range"};
+inline constexpr Rpc<WatchRequest, WatchResponse> watch{"/etcdserverpb.Watch/Watch"};
 inline constexpr Rpc<CompactionRequest, CompactionResponse> compact{"/etcdserverpb.KV/Compact",
                                                                     kChanges};
 

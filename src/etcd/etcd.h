@@ -21,6 +21,7 @@ struct EtcdAccess {
   std::chrono::milliseconds timeout{5000};   ///< of a call, and between two pieces of a snapshot
   /// The part of `timeout` for the TCP and TLS handshakes; a busy machine needs seconds.
   std::chrono::milliseconds connect_timeout{5000};
+  std::size_t largest_response = 4U << 20U;  ///< bytes of one message
 };
 
 /// A row of the member list.
@@ -106,6 +107,14 @@ struct EtcdHeads {
   std::int64_t revision = 0;  ///< of the cluster when it answered
 };
 
+/// One write of one key. The texts are gone when the receiver returns.
+struct EtcdEvent {
+  bool is_deletion = false;
+  std::int64_t revision = 0;
+  std::string_view stored;    ///< an mvccpb.KeyValue; for a deletion, without a value
+  std::string_view previous;  ///< the one before it; "": the key is new
+};
+
 /// The most keys of a page of heads(): etcd sends whole values, of up to 1.5 MiB each, and a
 /// message of more than 4 MiB is refused.
 inline constexpr std::int64_t etcd_heads_limit = 2;
@@ -123,6 +132,7 @@ class Etcd {
   /// Called between two reads, so a slow one holds the server back; its throw ends the call and
   /// passes.
   using Sink = std::function<void(const SnapshotPiece&)>;
+  using TakeEvent = std::function<void(const EtcdEvent&)>;
   struct Added {
     EtcdMember member;
     std::vector<EtcdMember> members;  ///< with it
@@ -146,6 +156,9 @@ class Etcd {
   /// The member's database at one moment, with every size that etcd announces held against what
   /// comes.
   virtual SnapshotEnd snapshot(const std::string& endpoint, const Sink& sink) const = 0;
+  /// Passes on all writes of the revisions `from` to `to` in order, and returns 0. If the first of
+  /// them are compacted, it returns the revision up to which they are.
+  virtual std::int64_t watch(std::int64_t from, std::int64_t to, const TakeEvent& take) const = 0;
 
   virtual Added add_member(const std::vector<std::string>& peer_urls, Role role) = 0;
   virtual std::vector<EtcdMember> promote(std::uint64_t id) = 0;

@@ -7,6 +7,7 @@
 #include "etcd/calls.h"
 #include "etcd/decode.h"
 #include "etcd/snapshot.h"
+#include "etcd/watch.h"
 
 namespace kcluster {
 namespace {
@@ -126,6 +127,16 @@ EtcdHeads GrpcLooks::heads(const EtcdKeyRange& range_wanted, std::size_t bytes) 
 
 SnapshotEnd GrpcLooks::snapshot(const std::string& endpoint, const Sink& sink) const {
   return receive_snapshot(*peers_.at(endpoint), limit_, sink);
+}
+
+std::int64_t GrpcLooks::watch(std::int64_t from, std::int64_t to, const TakeEvent& take) const {
+  if (from > to) return 0;
+  // Only finding a member is repeated, so that no event comes twice.
+  const auto url = peers_.ask([this](const EtcdPeer& peer) {
+    revision(peer.url());
+    return peer.url();
+  });
+  return watch_history(*peers_.at(url), from, to, take);
 }
 
 }  // namespace kcluster

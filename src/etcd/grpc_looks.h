@@ -26,6 +26,7 @@ class GrpcLooks : public Etcd {
   EtcdKeys keys(const EtcdKeyRange& wanted) const override;
   EtcdHeads heads(const EtcdKeyRange& wanted, std::size_t bytes) const override;
   SnapshotEnd snapshot(const std::string& endpoint, const Sink& sink) const override;
+  std::int64_t watch(std::int64_t from, std::int64_t to, const TakeEvent& take) const override;
 
  protected:
   const EtcdPeers& peers() const { return peers_; }

@@ -120,6 +120,12 @@ EtcdKeys MemoryEtcd::keys(const EtcdKeyRange& range) const {
   return made;
 }
 
+/// By itself it keeps no history.
+std::int64_t MemoryEtcd::watch(std::int64_t from, std::int64_t to, const TakeEvent& take) const {
+  if (below_) return below_->watch(from, to, take);
+  return from > to ? 0 : to;
+}
+
 EtcdHeads MemoryEtcd::heads(const EtcdKeyRange& range, std::size_t bytes) const {
   if (below_) return below_->heads(range, bytes);
   auto page = range;

@@ -59,6 +59,7 @@ class MemoryEtcd : public Etcd {
   EtcdKeys keys(const EtcdKeyRange& range) const override;
   EtcdHeads heads(const EtcdKeyRange& range, std::size_t bytes) const override;
   SnapshotEnd snapshot(const std::string& endpoint, const Sink& sink) const override;
+  std::int64_t watch(std::int64_t from, std::int64_t to, const TakeEvent& take) const override;
 
   Added add_member(const std::vector<std::string>& peer_urls, Role role) override;
   std::vector<EtcdMember> promote(std::uint64_t id) override;

@@ -18,6 +18,7 @@ using Reason = EtcdRefusal::Reason;
 ChannelOptions options_for(const EtcdEndpoint& endpoint, const EtcdAccess& access) {
   ChannelOptions made;
   made.endpoint.url = endpoint.url;
+  made.largest_answer = access.largest_response;
   made.endpoint.timeout = std::min(access.timeout, access.connect_timeout);
   made.endpoint.connect_timeout = made.endpoint.timeout;
   if (endpoint.scheme == EtcdEndpoint::Scheme::unix_socket) {

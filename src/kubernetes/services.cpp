@@ -26,6 +26,7 @@ constexpr Service kServices[] = {
     {Service::Kind::timer, "kcluster-certs-approve-serving.timer", "the approval timer"},
     {Service::Kind::timer, "kcluster-expire-volumes.timer", "the timer for deleted volumes"},
     {Service::Kind::timer, "kcluster-etcd-backup.timer", "the backup timer"},
+    {Service::Kind::timer, "kcluster-etcd-changes.timer", "the timer for etcd's changes"},
 };
 
 bool is_enabled_for_boot(const SeenUnit& unit) {

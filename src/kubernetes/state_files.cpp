@@ -47,6 +47,7 @@ constexpr StateFile kFiles[] = {
     {"last-backup.json", "status"},
     {"last-upload.json", "status"},
     {"last-drill.json", "status"},
+    {"last-changes.json", "status"},
     {"backup-conflict", "status"},
     {"backup-due", "etcd backup"},
     {"backup-timer", "etcd backup"},

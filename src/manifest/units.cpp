@@ -60,6 +60,12 @@ std::string backup_timer(const std::string& schedule) {
   return timer("etcd-backup.timer", schedule);
 }
 
+std::string changes_service(const std::vector<std::string>& command) {
+  return service("etcd-changes.service", command);
+}
+
+std::string changes_timer() { return timer("etcd-changes.timer", "minutely"); }
+
 std::string renewal_service(const std::vector<std::string>& command) {
   return service("certs-renew.service", command);
 }

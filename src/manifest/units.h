@@ -19,6 +19,8 @@ std::string backup_service(const std::vector<std::string>& command);
 /// The timer that starts it at a time as systemd.time(7) writes it ("daily", "*-*-* 03:00"), later
 /// when the node was down then.
 std::string backup_timer(const std::string& schedule);
+std::string changes_service(const std::vector<std::string>& command);
+std::string changes_timer();
 
 /// The service that renews what ends soon: it runs those words.
 std::string renewal_service(const std::vector<std::string>& command);

@@ -108,6 +108,7 @@ void remove_timer(const std::string& name, Files& files, System& system) {
 
 void remove_timers(Files& files, System& system) {
   for (const char* name : {certs_renew_timer, certs_approve_serving_timer, etcd_backup_timer,
+                           etcd_changes_timer,
                            metrics_timer, expire_volumes_timer})
     remove_timer(name, files, system);
 }

@@ -60,10 +60,38 @@ std::vector<BoltEntry> gather(const BoltFile& file, const BucketPlace& place) {
   return std::move(all.entries);
 }
 
-std::vector<BoltChild> children_of(const BoltPage& branch) {
-  std::vector<BoltChild> made;
-  for (const auto& item : branch.items()) made.push_back({branch.key(item), item.child});
-  return made;
+BoltPage sound_page(const BoltFile& file, std::uint64_t id) {
+  auto page = BoltPage::read(file, id);
+  if (!page.fault().empty()) throw not_sound();
+  return page;
+}
+
+/// All leaves are equally deep, so only one of them is read.
+std::vector<BoltChild> leaves_of(const BoltFile& file, std::uint64_t root) {
+  std::vector<BoltChild> level{{"", root}};
+  for (int depth = 0; !sound_page(file, level.front().page).is_leaf(); ++depth) {
+    std::vector<BoltChild> below;
+    for (const auto& each : level) {
+      const auto branch = sound_page(file, each.page);
+      if (branch.is_leaf() || branch.items().empty() || depth > 32) throw not_sound();
+      for (const auto& item : branch.items()) below.push_back({branch.key(item), item.child});
+    }
+    level = std::move(below);
+  }
+  return level;
+}
+
+/// Removes the leaves from the one with `first` on, and returns the items of that one before it.
+std::vector<BoltEntry> take_last_leaf(const BoltFile& file, std::vector<BoltChild>& leaves,
+                                      const std::optional<std::string>& first) {
+  std::vector<BoltEntry> entries;
+  for (; entries.empty() && !leaves.empty(); leaves.pop_back()) {
+    if (first && leaves.back().key >= *first) continue;
+    const auto leaf = sound_page(file, leaves.back().page);
+    for (const auto& item : leaf.items())
+      if (!first || leaf.key(item) < *first) entries.push_back(entry_of(leaf, item));
+  }
+  return entries;
 }
 
 }  // namespace
@@ -94,57 +122,28 @@ void BoltEditor::replace(const std::string& bucket, std::span<const BoltEntry> e
   roots_[bucket] = writer_.bucket(entries, sequence);
 }
 
-void BoltEditor::append(const std::string& bucket, const BoltEntry& entry) {
+// The last leaf and all branches are written anew.
+void BoltEditor::replace_tail(const std::string& bucket, const std::optional<std::string>& first,
+                              const std::function<void(const Add& add)>& fill) {
   const auto found = roots_.find(bucket);
   const auto place = found == roots_.end() ? BucketPlace{} : place_in(found->second);
-  if (place.root) {
-    found->second = bucket_value(append_to_tree(place.root, entry), place.sequence);
-    return;
-  }
-  auto entries = items(bucket);
-  if (!entries.empty() && entry.key <= entries.back().key) throw not_sound();
-  entries.push_back(entry);
-  replace(bucket, entries);
-}
-
-// only the right-most page of each level is written anew
-std::uint64_t BoltEditor::append_to_tree(std::uint64_t root, const BoltEntry& entry) {
   const auto file = view();
-  std::vector<BoltPage> path{BoltPage::read(file, root)};
-  while (path.back().fault().empty() && !path.back().is_leaf() && path.size() < 32)
-    path.push_back(BoltPage::read(file, path.back().items().back().child));
-  if (!path.back().fault().empty() || !path.back().is_leaf()) throw not_sound();
-  auto fresh = append_to_leaf(path.back(), entry);
-  for (path.pop_back(); !path.empty(); path.pop_back())
-    fresh = with_last(path.back(), std::move(fresh));
-  return writer_.branches(std::move(fresh));
-}
-
-std::vector<BoltChild> BoltEditor::append_to_leaf(const BoltPage& leaf, const BoltEntry& entry) {
-  if (leaf.items().empty()) return {{entry.key, writer_.leaf({&entry, 1})}};
-  const auto first = leaf.key(leaf.items().front());
-  if (entry.key <= leaf.key(leaf.items().back())) throw not_sound();
-  if (leaf.extent() == 1) {
-    std::vector<BoltEntry> entries;
-    for (const auto& item : leaf.items()) entries.push_back(entry_of(leaf, item));
-    entries.push_back(entry);
-    if (leaf_bytes(entries) <= writer_.page_size()) return {{first, writer_.leaf(entries)}};
-  }
-  return {{first, leaf.id()}, {entry.key, writer_.leaf({&entry, 1})}};
-}
-
-// the branch with its last child replaced; two of them when one has no room
-std::vector<BoltChild> BoltEditor::with_last(const BoltPage& branch, std::vector<BoltChild> last) {
-  auto children = children_of(branch);
-  last.front().key = children.back().key;
-  children.pop_back();
-  children.insert(children.end(), last.begin(), last.end());
-  const std::span<const BoltChild> all = children;
-  if (branch_bytes(all) <= writer_.page_size() || all.size() < 4)
-    return {{all.front().key, writer_.branch(all)}};
-  const auto half = all.size() / 2;
-  return {{all.front().key, writer_.branch(all.first(half))},
-          {all[half].key, writer_.branch(all.subspan(half))}};
+  auto leaves = place.root ? leaves_of(file, place.root) : std::vector<BoltChild>();
+  auto open = place.root ? take_last_leaf(file, leaves, first) : items(bucket);
+  if (first) std::erase_if(open, [&](const BoltEntry& each) { return each.key >= *first; });
+  const auto close_leaf = [&] {
+    leaves.push_back({open.front().key, writer_.leaf(open)});
+    open.clear();
+  };
+  fill([&](BoltEntry entry) {
+    if (!open.empty() && entry.key <= open.back().key) throw not_sound();
+    if (!open.empty() && leaf_bytes(open) + leaf_bytes({&entry, 1}) > writer_.page_size())
+      close_leaf();
+    open.push_back(std::move(entry));
+  });
+  if (leaves.empty()) return replace(bucket, open);
+  close_leaf();
+  roots_[bucket] = bucket_value(writer_.branches(std::move(leaves)), place.sequence);
 }
 
 void BoltEditor::commit() {

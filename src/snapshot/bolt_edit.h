@@ -1,5 +1,7 @@
 #pragma once
+#include <functional>
 #include <map>
+#include <optional>
 
 #include "snapshot/bolt_walk.h"
 #include "snapshot/bolt_write.h"
@@ -19,17 +21,16 @@ class BoltEditor {
   std::vector<BoltEntry> items(const std::string& bucket) const;
   /// Gives a small bucket other items, in the order of their keys; makes it when there is none.
   void replace(const std::string& bucket, std::span<const BoltEntry> entries);
-  /// Puts one item behind the last one of a bucket of any size. Error when its key is not greater.
-  void append(const std::string& bucket, const BoltEntry& entry);
-
+  using Add = std::function<void(BoltEntry entry)>;
+  /// For a bucket of any size: removes its items from the key `first` on, and then appends those
+  /// that `fill` adds. Error when a key is not greater than the one before it.
+  void replace_tail(const std::string& bucket, const std::optional<std::string>& first,
+                    const std::function<void(const Add& add)>& fill);
   /// fsync of the pages, then the meta record, which the file's keep() makes durable.
   void commit();
 
  private:
   BoltFile view() const;
-  std::uint64_t append_to_tree(std::uint64_t root, const BoltEntry& entry);
-  std::vector<BoltChild> append_to_leaf(const BoltPage& leaf, const BoltEntry& entry);
-  std::vector<BoltChild> with_last(const BoltPage& branch, std::vector<BoltChild> last);
 
   NewFile& file_;
   BoltMeta meta_;

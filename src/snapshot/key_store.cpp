@@ -8,16 +8,6 @@
 namespace kcluster {
 namespace {
 
-/// Of mvccpb.KeyValue.
-enum KeyValueField : unsigned {
-  kv_key = 1,
-  kv_created,
-  kv_modified,
-  kv_version,
-  kv_value,
-  kv_lease
-};
-
 class ItemVisitor : public BoltVisitor {
  public:
   using Take = std::function<void(std::string_view, const BoltValue&)>;

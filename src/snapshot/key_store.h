@@ -10,6 +10,16 @@
 
 namespace kcluster {
 
+/// Of mvccpb.KeyValue, which the values of the bucket `key` are.
+enum KeyValueField : unsigned {
+  kv_key = 1,
+  kv_created,
+  kv_modified,
+  kv_version,
+  kv_value,
+  kv_lease
+};
+
 /// The living keys of a sound database, with changes on top of them that stay in memory. It holds
 /// the database's keys, but not their values.
 class KeyStore {

@@ -244,7 +244,8 @@ Replay replay_log(const FileBytes& database, const SnapshotReport& seen, const L
 void write_replay(const Replay& replay, NewFile& copy) {
   if (replay.keys.empty()) return;
   BoltEditor editor(copy, open_sound(copy, copy.size()).meta);
-  for (const auto& entry : replay.keys) editor.append("key", entry);
+  editor.replace_tail("key", std::nullopt,
+                      [&](const auto& add) { std::ranges::for_each(replay.keys, add); });
   editor.replace("lease", replay.leases);
   editor.commit();
 }

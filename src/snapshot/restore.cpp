@@ -63,7 +63,7 @@ void edit(const RestorePlan& plan, std::int64_t revision, BoltEditor& database) 
   set(meta, "term", eight(raft_log::term));
   if (plan.bump > 0) {
     const auto last = revision_bytes(revision, 0);
-    database.append("key", {last, "", 0});
+    database.replace_tail("key", std::nullopt, [&](const auto& add) { add({last, "", 0}); });
     set(meta, "scheduledCompactRev", last);
   }
   database.replace("meta", meta);

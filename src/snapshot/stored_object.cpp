@@ -2,7 +2,9 @@
 
 #include <vector>
 
+#include "base/json_in.h"
 #include "snapshot/message.h"
+#include "snapshot/message_fields.h"
 
 namespace kcluster {
 namespace {
@@ -80,6 +82,26 @@ std::string stored_pod_address(std::string_view value) {
 
 std::string stored_uid(std::string_view value) {
   return field(field(object_in(value), kMetadata), kUid);
+}
+
+StoredMarks stored_marks(std::string_view value) {
+  constexpr std::uint64_t kDeletionTimestamp = 9, kOwnerReferences = 13;
+  if (value.starts_with('{')) {
+    if (value.find("\"deletionTimestamp\"") == value.npos &&
+        value.find("\"ownerReferences\"") == value.npos)
+      return {};
+    const auto object = parse_json(value);
+    return {!string_in(object, "/metadata/deletionTimestamp").empty(),
+            !list_in(object, "/metadata/ownerReferences").empty()};
+  }
+  const auto metadata = field(object_in(value), kMetadata);
+  return {!field(metadata, kDeletionTimestamp).empty(), !field(metadata, kOwnerReferences).empty()};
+}
+
+std::int64_t stored_renewal_time(std::string_view value) {
+  constexpr unsigned kRenewTime = 4, kSeconds = 1;
+  const auto time = field(field(object_in(value), kSpec), kRenewTime);
+  return MessageFields(time).number(kSeconds);
 }
 
 std::optional<std::string> stored_config_map_data(std::string_view value, std::string_view key) {

@@ -13,6 +13,16 @@ namespace kcluster {
 /// Its metadata.uid, for which the first bytes of the value are enough; "" if it is encrypted.
 std::string stored_uid(std::string_view value);
 
+/// Of its metadata. Both are false if it is encrypted.
+struct StoredMarks {
+  bool is_terminating = false, has_owner = false;
+};
+/// Also for a custom resource, which is stored as JSON.
+StoredMarks stored_marks(std::string_view value);
+
+/// A Lease's spec.renewTime, in seconds since 1970; 0 if it has none.
+std::int64_t stored_renewal_time(std::string_view value);
+
 /// What a ConfigMap has under that key of its data.
 std::optional<std::string> stored_config_map_data(std::string_view value, std::string_view key);
 

@@ -11,6 +11,7 @@
 #include "kubernetes/paths.h"
 #include "plan/backup_timer_argument.h"
 #include "status/last_backup.h"
+#include "status/saved_changes.h"
 
 namespace kcluster {
 namespace {
@@ -58,6 +59,38 @@ bool has_missed_two_runs(const std::string& schedule, Time since, const System& 
                                [](const std::string& line) { return line.ends_with(" ago"); }) == 2;
 }
 
+std::string fault_of_backups(const Files& files, const System& system, Time now) {
+  const std::string name = etcd_backup_timer;
+  const auto unit = Path(paths::systemd_units) / (name + ".timer");
+  const auto installed = files.look(unit);
+  if (!installed || system.unit_file_state(name + ".timer") != "enabled") return {};
+  const auto last = attempt([&] { return last_backup(files); }).value.value_or(std::nullopt);
+  const auto good = last ? "the last good backup is from " + rfc3339(last->taken)
+                         : "there has been no good backup on this node";
+  if (system.ask({"systemctl", "is-failed", "--quiet", name + ".service"}).exit == 0)
+    return "the last scheduled backup failed" + last_error(name + ".service", system) + "; " + good;
+  const auto since = std::max(installed->modified, last ? last->taken : Time()) + kGrace;
+  const auto schedule = schedule_in(files.read(unit).value_or(""));
+  if (since > now || has_just_booted(files) || !has_missed_two_runs(schedule, since, system))
+    return attempt([&] { return files.read(conflict_note()).value_or(""); }).value.value_or("");
+  return "backups are scheduled " + schedule + ", but " + good;
+}
+
+std::string fault_of_changes(const Files& files, const System& system, Time now) {
+  constexpr std::chrono::minutes kLongestPause{10};  // etcd keeps its history no longer
+  const std::string name = etcd_changes_timer;
+  const auto installed = files.look(Path(paths::systemd_units) / (name + ".timer"));
+  if (!installed || system.unit_file_state(name + ".timer") != "enabled") return {};
+  if (system.facts().uid != 0 || has_just_booted(files)) return {};  // only root can read the note
+  const auto note = saved_changes(files).value_or(SavedChanges());
+  if (now - std::max({installed->modified, note.reached.value_or(Time()), note.postponed}) <
+      kLongestPause)
+    return {};
+  return "etcd's changes have not been saved" +
+         (note.reached ? " since " + rfc3339(*note.reached) : "") +
+         last_error(name + ".service", system);
+}
+
 }  // namespace
 
 std::optional<std::string> backup_timer_place(const Files& files) {
@@ -79,20 +112,8 @@ void note_backup_conflict(const std::string& text, Files& files) {
 }
 
 std::string backup_timer_fault(const Files& files, const System& system, Time now) {
-  const std::string name = etcd_backup_timer;
-  const auto unit = Path(paths::systemd_units) / (name + ".timer");
-  const auto installed = files.look(unit);
-  if (!installed || system.unit_file_state(name + ".timer") != "enabled") return {};
-  const auto last = attempt([&] { return last_backup(files); }).value.value_or(std::nullopt);
-  const auto good = last ? "the last good backup is from " + rfc3339(last->taken)
-                         : "there has been no good backup on this node";
-  if (system.ask({"systemctl", "is-failed", "--quiet", name + ".service"}).exit == 0)
-    return "the last scheduled backup failed" + last_error(name + ".service", system) + "; " + good;
-  const auto since = std::max(installed->modified, last ? last->taken : Time()) + kGrace;
-  const auto schedule = schedule_in(files.read(unit).value_or(""));
-  if (since > now || has_just_booted(files) || !has_missed_two_runs(schedule, since, system))
-    return attempt([&] { return files.read(conflict_note()).value_or(""); }).value.value_or("");
-  return "backups are scheduled " + schedule + ", but " + good;
+  const auto fault = fault_of_backups(files, system, now);
+  return fault.empty() ? fault_of_changes(files, system, now) : fault;
 }
 
 }  // namespace kcluster

@@ -9,12 +9,14 @@
 namespace kcluster {
 
 inline constexpr const char* etcd_backup_timer = "kcluster-etcd-backup";
+inline constexpr const char* etcd_changes_timer = "kcluster-etcd-changes";
 
 /// The directory or s3:// URL into which this node's timer writes; nullopt: it has no timer.
 std::optional<std::string> backup_timer_place(const Files& files);
 
 /// What is wrong with the timer of `etcd backup --install-timer`: its last run failed or found a
-/// conflict, or two runs in a row were missed. "": it works, or this node has none.
+/// conflict, two runs in a row were missed, or no changes have been saved for ten minutes.
+/// "": it works, or this node has none.
 std::string backup_timer_fault(const Files& files, const System& system, Time now);
 
 /// Notes that another history of the cluster uploads to the timer's bucket; "": none does.

@@ -19,6 +19,7 @@
 #include "status/leftovers.h"
 #include "status/pending_pods.h"
 #include "status/pod_network.h"
+#include "status/saved_changes.h"
 #include "status/time_left.h"
 #include "workloads/redundancy.h"
 
@@ -88,6 +89,7 @@ void look_at_backup(const Files& files, ClusterStatus& status) {
     status.backup = *noted;
   else
     status.unseen.push_back("the last backup: " + noted.why);
+  status.changes_reach = saved_changes(files).value_or(SavedChanges()).reached;
   if (!status.backup || !status.backup->file.starts_with('/')) return;
   if (status.backup->file.starts_with(std::string(paths::agent_cache) + "/"))
     return;  // `etcd backup -f` has fetched it

@@ -58,6 +58,7 @@ struct ClusterStatus {
   std::optional<EtcdHealth> etcd;
   std::optional<LastBackup> backup;             ///< taken on this node
   std::string backup_fault = {};                ///< as backup_timer_fault() says it
+  std::optional<Time> changes_reach = {};       ///< a restore can go up to then
   bool backup_gone = false;                     ///< it was a file on this node, which is missing
   std::string virtual_ip_fault = {};            ///< several machines hold it
   std::string api_balancer_fault = {};

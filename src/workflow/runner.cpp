@@ -192,6 +192,10 @@ const std::string& Runner::command() const { return state_->invocation.command; 
 void Runner::lock_node() { state_->lock_node(); }
 void Runner::record_change() { state_->record_change(); }
 
+void Runner::keep_no_log() {
+  state_->platform.keep_log = [] {};
+}
+
 void Runner::record_phase(const std::string& name) {
   state_->history.set_phase(name);
   record_change();

@@ -112,7 +112,9 @@ class Runner {
   void with_cluster_lock(const std::function<void()>& work);
   /// Starts the log and the history entry. Phases, files and API writes do this by themselves.
   void record_change();
-  /// The same for a phase that no journal records.
+  /// For a timer that runs every minute, whose logs would push out those of people.
+  void keep_no_log();
+  /// The same as record_change(), for a phase that no journal records.
   void record_phase(const std::string& name);
 
   /// The command succeeds only on a node that works, so it may begin the record of healthy files.

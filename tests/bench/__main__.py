@@ -12,6 +12,7 @@ from functools import partial
 
 from bench import (
     addons,
+    any_minute,
     blank,
     bundle,
     changes,
@@ -72,6 +73,7 @@ ENDS = {
     "many-machines": check.many_machines,
     "upload": recovery.upload,
     "recover": recovery.recover,
+    "changes": any_minute.cost,
     "addons": addons.unchanged_plan,
     "simulated": simulated.upgrade,
     "upgrade-path": upgrade_path.three_minors,
@@ -84,7 +86,7 @@ ENDS = {
 
 # Groups of components that cases need beyond nodes of two versions.
 PARTS = {"maintenance": "client", "maintenance-ha": "client", "patch": "client", "upgrade-path": "prebuilt-path"}
-PARTS |= dict.fromkeys(("recover", *storage.NAMES), "etcd-tools")
+PARTS |= dict.fromkeys(("recover", "changes", *storage.NAMES), "etcd-tools")
 ON_SHARED_CLUSTER = "join join-asks join-cp cp-asks reset reset-cp renew join-bound reset-bound many doctor".split()
 TARGETS = {"simulated": "simulated_fleet", **dict.fromkeys(storage.NAMES, "restore_alone")}
 

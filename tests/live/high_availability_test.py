@@ -43,7 +43,7 @@ class OnThreeControlPlanes(SharedCluster, Recovering, Applying):
     @classmethod
     def setUpClass(cls):
         cls.site = site = ProtectedSite(own_lab(cls, "liveha"), (*CONTROL_PLANES, WORKERS[0]), PREVIOUS)
-        site.protect(cls.enterClassContext)
+        site.protect(cls.enterClassContext, changes=True)
         cls.internet = Internet(cls.addClassCleanup, site.lab, site.nodes)
         for node in site.nodes:
             sh(node, "systemctl restart containerd")  # to read the certificate
@@ -155,7 +155,11 @@ class Losses:
     def test_all_three_come_back_on_blank_machines_at_new_addresses_from_the_bucket_alone(self):
         (worker,) = self.site.named("worker")
         pod = self.site.run_workload(worker)
-        backed_up = self.back_up("last")
+        self.back_up("last")
+        self.site.kubectl("create", "configmap", "after-the-backup")
+        backed_up = self.site.data()
+        # Another control plane continues. Its first run may only take note of what the others have saved.
+        sh(self.control_planes[-1], "for run in 1 2 3; do systemctl start kcluster-etcd-changes.service; done")
         self.site.destroy(*CONTROL_PLANES)
         for number, name in enumerate(CONTROL_PLANES, 31):
             self.reinstall(name, f"192.168.1.{number}")

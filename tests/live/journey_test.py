@@ -88,9 +88,11 @@ class Journey(Steps, Policies, Protected, Life):
         self.assert_policy_holds()
 
     def test_3b_undelete_needs_no_backups_name(self):
-        self.cluster.kubectl("-n", "kube-system", "delete", "configmap", "kcluster-backups").check()
-        self.site.run("etcd", "undelete", *FROM_FILE, "-n", "kube-system", "cm/kcluster-backups", "--yes").check()
-        self.assertIn("kcluster-backups", self.cluster.read("-n", "kube-system", "get", "configmaps"))
+        self.cluster.kubectl("create", "configmap", "newer-than-any-backup").check()
+        self.cluster.kubectl("delete", "configmap", "newer-than-any-backup").check()
+        self.site.run("etcd", "undelete", *FROM_FILE, "-n", "default", "--yes").check()
+        self.assertIn("newer-than-any-backup", self.cluster.read("get", "configmaps"))
+        self.assertIn("changes are saved up to", kcluster(self.control, "status").out)
 
     def upgrade_without_drains(self):
         for node in self.site.nodes:

@@ -27,7 +27,8 @@ printf '{"metadata": {"name": "%s"}, "data": {"n": "%s"}}' "$1-$n" $n |
 class ProtectedSite(Site):
     """Its nodes get only the public key."""
 
-    def protect(self, stack):
+    def protect(self, stack, changes=False):
+        """Without `changes`, a lost cluster comes back as its newest backup has it, whatever the time."""
         self.store = stack(real_servers.minio(self.lab, tls=True))
         self.laptop.push(real_servers.CREDENTIALS.encode(), "/root/.aws/credentials", "0600")
         self.laptop.push(self.store.ca, "/root/store.crt")
@@ -39,6 +40,7 @@ class ProtectedSite(Site):
             "s3": {"endpoint": self.store.url, "caFile": "store.crt"},
             "publicKey": "backup.pub",
             "keyFile": "backup.key",
+            "changes": changes,
         }
 
     def named(self, role):

@@ -74,10 +74,10 @@ std::string outside_addresses(const Json& service) {
   return join(all, ",");
 }
 
-std::vector<Difference> differences(const SavedObject& saved, const Json& live) {
+std::vector<FieldDifference> differences(const SavedObject& saved, const Json& live) {
   const auto then = compared_part(saved.kind(), saved.object);
   const auto now = compared_part(saved.kind(), live);
-  std::vector<Difference> found;
+  std::vector<FieldDifference> found;
   for (const auto& change : Json::diff(then, now)) {
     const std::string pointer = change.at("path");
     // An undelete sets that, so that no data is erased.
@@ -94,11 +94,11 @@ std::vector<Difference> differences(const SavedObject& saved, const Json& live) 
       found.insert(found.begin(),
                    {fmt::format("address ({}, now {})", before, after), false, true});
   }
-  std::ranges::stable_partition(found, &Difference::is_loss);
+  std::ranges::stable_partition(found, &FieldDifference::is_loss);
   return found;
 }
 
-std::string differences_text(const std::vector<Difference>& all) {
+std::string differences_text(const std::vector<FieldDifference>& all) {
   constexpr std::size_t kShown = 3;
   std::vector<std::string> words;
   for (const auto& each : all)

@@ -13,7 +13,7 @@ Json compared_part(const std::string& kind, Json object);
 /// The addresses of a LoadBalancer Service, with commas between them; "" if it has none.
 std::string outside_addresses(const Json& service);
 
-struct Difference {
+struct FieldDifference {
   /// "spec.replicas (3, now 1)". Text values are left out, because they may be secrets.
   std::string words;
   bool is_addition = false;  ///< only the live object has that field
@@ -22,9 +22,9 @@ struct Difference {
   bool is_loss = false;
 };
 
-std::vector<Difference> differences(const SavedObject& saved, const Json& live);
+std::vector<FieldDifference> differences(const SavedObject& saved, const Json& live);
 
 /// The first few of them.
-std::string differences_text(const std::vector<Difference>& all);
+std::string differences_text(const std::vector<FieldDifference>& all);
 
 }  // namespace kcluster

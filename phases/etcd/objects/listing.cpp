@@ -2,6 +2,7 @@
 
 #include "base/json_in.h"
 #include "base/text.h"
+#include "host/rfc3339.h"
 #include "phases/etcd/objects/comparison.h"
 #include "phases/etcd/objects/live_objects.h"
 #include "phases/etcd/objects/relations.h"
@@ -63,9 +64,11 @@ void reduce_to_row(SavedObject& saved) {
   saved.object = std::move(row);
 }
 
-Result objects_result(std::vector<SavedObject> objects, const Client* cluster, bool shows_secrets) {
+Result objects_result(SelectedObjects selected, const Client* cluster, bool shows_secrets) {
+  auto& objects = selected.objects;
   Json list{{"apiVersion", "v1"}, {"kind", "List"}, {"items", Json::array()}};
-  Rows rows{{"NAMESPACE", "KIND", "NAME", cluster != nullptr ? "SINCE THE BACKUP" : "CREATED"}};
+  Rows rows{{"NAMESPACE", "KIND", "NAME", "CREATED"}};
+  if (cluster != nullptr) rows = {{"NAMESPACE", "KIND", "NAME", "WHEN", "SINCE THE BACKUP"}};
   const auto changes =
       cluster != nullptr ? changes_since(objects, *cluster) : std::vector<std::string>();
   for (std::size_t i = 0; i < objects.size(); ++i) {
@@ -74,7 +77,13 @@ Result objects_result(std::vector<SavedObject> objects, const Client* cluster, b
         cluster != nullptr ? changes[i] : string_in(saved.object, "/metadata/creationTimestamp");
     if (cluster != nullptr && last.empty()) continue;
     rows.push_back({saved.space(), saved.resource.kind, saved.name(), last});
-    if (cluster != nullptr) list["changes"][saved.title()] = last;
+    if (cluster != nullptr) {
+      const auto& times = selected.later[stored_key_of(saved)];
+      const auto time = last == "deleted" ? times.deleted : times.written;
+      rows.back().insert(rows.back().end() - 1, time ? rfc3339(*time) : "-");
+      list["changes"][saved.title()] = last;
+      if (time) list["changeTimes"][saved.title()] = rfc3339(*time);
+    }
     if (!shows_secrets) hide_secret_values(saved.object);
     list["items"].push_back(std::move(saved.object));
   }

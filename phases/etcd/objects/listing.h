@@ -3,7 +3,7 @@
 
 #include "base/report.h"
 #include "kube/client.h"
-#include "phases/etcd/objects/saved_object.h"
+#include "phases/etcd/objects/source.h"
 
 /// `kcluster etcd objects`.
 namespace kcluster {
@@ -11,7 +11,7 @@ namespace kcluster {
 /// Keeps only what the table of objects_result() needs.
 void reduce_to_row(SavedObject& saved);
 
-/// A List. With a cluster, only those that it has lost or changed.
-Result objects_result(std::vector<SavedObject> objects, const Client* cluster, bool shows_secrets);
+/// A List. With a cluster, only those that it has lost or changed, and when if that is known.
+Result objects_result(SelectedObjects selected, const Client* cluster, bool shows_secrets);
 
 }  // namespace kcluster

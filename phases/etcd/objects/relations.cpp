@@ -16,7 +16,7 @@ bool has_owner(const Json& object, const std::function<bool(const Json& referenc
 }
 
 /// The value of such a field is a name, an object with a name, or a list of those.
-void add_references(const Json& value, const std::string& field, std::set<Reference>& found) {
+void add_references(const Json& value, const std::string& field, std::set<NeededObject>& found) {
   static const std::map<std::string, std::string> types{
       {"claimName", kClaimType},       {"serviceAccountName", "serviceaccounts"},
       {"secret", "secrets"},           {"secretName", "secrets"},
@@ -31,7 +31,7 @@ void add_references(const Json& value, const std::string& field, std::set<Refere
     add_references(each.value(), value.is_array() ? field : each.key(), found);
 }
 
-void add_template_claims(const SavedObject& set, std::set<Reference>& found) {
+void add_template_claims(const SavedObject& set, std::set<NeededObject>& found) {
   const auto first = set.object.value("/spec/ordinals/start"_json_pointer, 0LL);
   const auto count = set.object.value("/spec/replicas"_json_pointer, 1LL);
   for (const auto& each : list_in(set.object, "/spec/volumeClaimTemplates"))
@@ -72,9 +72,9 @@ bool is_account_token(const Json& object) {
          string_in(object, "/type") == "kubernetes.io/service-account-token";
 }
 
-std::set<Reference> references_of(const SavedObject& saved) {
+std::set<NeededObject> references_of(const SavedObject& saved) {
   const auto& object = saved.object;
-  std::set<Reference> found;
+  std::set<NeededObject> found;
   const auto add = [&](const std::string& type, const std::string& name) {
     if (!name.empty()) found.emplace(type, name);
   };

@@ -18,11 +18,11 @@ bool is_workload(const SavedObject& saved);
 bool is_guard(const SavedObject& saved);
 
 /// A type, as SavedObject::type() gives it, and a name.
-using Reference = std::pair<std::string, std::string>;
+using NeededObject = std::pair<std::string, std::string>;
 
 /// What must exist before it: its namespace and definition, and the claims, volumes, Secrets,
 /// ConfigMaps, accounts and Calico tiers that it names. Those with a namespace are in its own.
-std::set<Reference> references_of(const SavedObject& saved);
+std::set<NeededObject> references_of(const SavedObject& saved);
 
 inline constexpr const char* kClaimType = "persistentvolumeclaims";
 inline constexpr const char* kDefinitionType = "customresourcedefinitions.apiextensions.k8s.io";

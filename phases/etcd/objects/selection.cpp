@@ -63,7 +63,7 @@ class Selector {
   }
 
  private:
-  std::vector<Target> targets(const std::vector<std::string>& words) const {
+  std::vector<ObjectTarget> targets(const std::vector<std::string>& words) const {
     return targets_of(words, kinds_, [&](const StoredKind& kind, const std::string& name) {
       bool is_found = false;
       try_each_object(kind, selection_.space, copy_, [&](const Json& object) {
@@ -140,7 +140,7 @@ class Selector {
                     [&](Json object) { keep(kind, std::move(object), Role::included); });
   }
 
-  void add_target(const Target& target) {
+  void add_target(const ObjectTarget& target) {
     const auto& space = selection_.space;
     bool is_found = false;
     for (const auto* kind : target.kinds) {
@@ -178,7 +178,7 @@ class Selector {
     Error error("the backup's copy cannot read all kinds of objects");
     std::vector<std::string> unreadable;
     for (const auto& kind : kinds_) {
-      const auto is_left_out = [&](const Target& each) {
+      const auto is_left_out = [&](const ObjectTarget& each) {
         return each.name.empty() && std::ranges::count(each.kinds, &kind) > 0;
       };
       if (kind.title() == "events" || (only_namespaced && !is_namespaced(kind))) continue;
@@ -321,7 +321,7 @@ class Selector {
   const Client& copy_;
   const Tell& sink_;
   const std::vector<StoredKind> kinds_;
-  std::vector<Target> exclusions_;
+  std::vector<ObjectTarget> exclusions_;
   std::deque<SavedObject> objects_;
   std::map<std::string, std::size_t> indexes_;  ///< into objects_, by UID
   std::set<std::string> excluded_;              ///< UIDs

@@ -66,11 +66,11 @@ Kinds required_kinds(const std::string& types, const std::vector<StoredKind>& ki
 
 }  // namespace
 
-std::vector<Target> targets_of(
+std::vector<ObjectTarget> targets_of(
     const std::vector<std::string>& words, const std::vector<StoredKind>& kinds,
     const std::function<bool(const StoredKind& kind, const std::string& name)>& has) {
-  std::vector<Target> targets;
-  std::optional<Target> type;  // the last bare TYPE, which names may follow
+  std::vector<ObjectTarget> targets;
+  std::optional<ObjectTarget> type;  // the last bare TYPE, which names may follow
   const auto is_name = [&](const std::string& word) {
     if (!type || word.find(',') != std::string::npos) return false;
     return kinds_of_type(lower(word), kinds).empty() ||
@@ -85,7 +85,7 @@ std::vector<Target> targets_of(
       if (targets.back().name.empty()) targets.pop_back();
       targets.push_back({type->kinds, word, type->word + "/" + word});
     } else {
-      type = targets.emplace_back(Target{required_kinds(word, kinds), "", word});
+      type = targets.emplace_back(ObjectTarget{required_kinds(word, kinds), "", word});
     }
   }
   return targets;

@@ -16,7 +16,7 @@ class NotInBackup : public Error {
       : Error(what, remedy_, Exit::usage) {}
 };
 
-struct Target {
+struct ObjectTarget {
   std::vector<const StoredKind*> kinds;  ///< several for "cm,secrets", or a category such as "all"
   std::string name;                      ///< "": all their objects
   std::string word;                      ///< as it was typed, for messages
@@ -25,7 +25,7 @@ struct Target {
 /// Reads TYPE, TYPE/NAME and TYPE NAME. A built-in kind wins over a custom one of the same name.
 /// `has` says whether a word that is a type is also the name of an object of that kind. Throws
 /// NotInBackup for an unknown type, and Error (exit usage) for one that fits several kinds.
-std::vector<Target> targets_of(
+std::vector<ObjectTarget> targets_of(
     const std::vector<std::string>& words, const std::vector<StoredKind>& kinds,
     const std::function<bool(const StoredKind& kind, const std::string& name)>& has);
 

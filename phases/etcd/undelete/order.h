@@ -20,7 +20,7 @@ class Prerequisites {
 
  private:
   const SavedObject& saved_;
-  std::set<Reference> named_;
+  std::set<NeededObject> named_;
 };
 
 }  // namespace kcluster

@@ -261,14 +261,14 @@ class UndeletePlanner {
     if (replaces) step.remedy.clear();
     step.is_loss =
         each.saved.role == Role::named ||
-        ((is_new || each.was_written) && std::ranges::any_of(found, &Difference::is_loss));
+        ((is_new || each.was_written) && std::ranges::any_of(found, &FieldDifference::is_loss));
   }
 
   const UndeleteInput& input_;
   const UndeleteChoices& choices_;
   const TakenAddresses addresses_;
   std::map<std::string, const Object*> by_uid_;
-  std::map<Reference, const Object*> by_name_;
+  std::map<NeededObject, const Object*> by_name_;
   std::set<std::string> claimed_;  ///< volumes, which are planned with their claims
   std::vector<UndeleteStep> steps_;
 };

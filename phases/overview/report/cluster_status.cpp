@@ -161,6 +161,14 @@ Result backup_result(const ClusterStatus& status, Time now) {
                                          : "")};
 }
 
+Result changes_result(const ClusterStatus& status, Time now) {
+  if (!status.changes_reach) return {"changesSavedUntil", nullptr, ""};
+  const auto age = std::max(std::chrono::floor<Seconds>(now - *status.changes_reach), Seconds(0));
+  return {"changesSavedUntil", rfc3339(*status.changes_reach),
+          fmt::format("etcd's changes are saved up to {} ({} ago)\n", rfc3339(*status.changes_reach),
+                      short_span(age))};
+}
+
 std::string expiry_words(const CertificateStatus& certificate, Time now) {
   const auto left = certificate.expires - std::chrono::floor<Seconds>(now);
   const auto when = rfc3339(Time(certificate.expires));
@@ -279,6 +287,7 @@ std::vector<Result> cluster_status_results(const ClusterStatus& status, Time now
           components_result(status.components),
           etcd_result(status.etcd),
           backup_result(status, now),
+          changes_result(status, now),
           certificates_result(status.certificates, now),
           tokens_result(status.tokens),
           local_path_result(status.local_path),

@@ -29,7 +29,8 @@ bool has_lost_kcluster(const ServiceFault& fault) {
 }
 
 bool is_backup_timer(const ServiceFault& fault) {
-  return fault.unit.name == "kcluster-etcd-backup.timer";
+  return fault.unit.name == "kcluster-etcd-backup.timer" ||
+         fault.unit.name == "kcluster-etcd-changes.timer";
 }
 
 /// The version that the node last ran, so that a repair is no upgrade.

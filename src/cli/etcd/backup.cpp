@@ -16,6 +16,7 @@
 #include "host/fault.h"
 #include "host/fd.h"
 #include "node/timer_unit.h"
+#include "phases/backup/backup_list.h"
 #include "phases/backup/backup_timer.h"
 #include "phases/backup/control_plane_backups.h"
 #include "phases/backup/remote_backup.h"
@@ -66,7 +67,7 @@ void run_backup(const Globals& globals, BackupOptions options) {
   settle_backup_options(options, globals);
   if (options.install_timer || options.remove_timer) return change_timer(globals, options);
   LocalRunner runner(globals);
-  take_backup(
+  (options.changes_only ? save_changes : take_backup)(
       options, [&] { return read_backup_key(options, runner); }, runner);
   print_backup_results(options, runner.ports().report, globals);
 }
@@ -92,6 +93,14 @@ void add_backup_timer_flags(CLI::App& command, BackupOptions& options) {
                   "timer schedule in systemd.time(7) format; default: daily")
       ->needs(install);
   command.add_flag("--remove-timer", options.remove_timer, "remove the timer")->excludes(install);
+  command
+      .add_flag("--keep-changes", options.keeps_changes,
+                "let etcd's changes be saved beside the backup; a timer then does so every minute")
+      ->excludes("--snapshot-only");
+  command
+      .add_flag("--changes-only", options.changes_only,
+                "save only what has changed since the last time; that timer sets this")
+      ->excludes("--snapshot-only", install);
   command.add_option(
       "--once-per", options.once_per,
       "skip the backup if the bucket already has one from this period of the schedule; the timer sets this");
@@ -108,6 +117,11 @@ void settle_backup_options(BackupOptions& options, const Globals& globals) {
                 "use one such as 30d or 72h", Exit::usage);
   if (!options.once_per.empty() && !is_s3_url(options.place))
     throw Error("--once-per is only for backups to a bucket", "remove it", Exit::usage);
+  options.key_file = options.seal.key_file + options.seal.public_key;
+  options.keeps_changes |= options.changes_only;
+  if (options.keeps_changes && options.encrypt && options.key_file.empty())
+    throw Error("changes cannot be encrypted with a passphrase", "use --key-file or --public-key",
+                Exit::usage);
   if (options.place != "-") return;
   require_free_output(globals);
   options.write_out = write_out;
@@ -154,6 +168,7 @@ void add_etcd_backup(CLI::App& etcd, Session& session) {
   add_backup_timer_flags(*command, *options);
   add_etcd_access(*command, options->access);
   add_dry_run(*command, "show what would be saved; save nothing");
+  command->get_option("--changes-only")->excludes("--dry-run");
   add_output(*command, session.globals);
   const auto machines = add_changed_machines(
       *command, {"place", "--snapshot-only", "--encrypt", "--no-encrypt", "--key-file",

@@ -7,7 +7,7 @@ namespace kcluster {
 
 /// What the command line of `kcluster etcd backup` says.
 struct BackupOptions : BackupRequest {
-  bool install_timer = false, remove_timer = false;
+  bool install_timer = false, remove_timer = false, changes_only = false;
   std::string schedule = "daily";
   SealOptions seal;
   bool no_encrypt = false;

@@ -6,123 +6,21 @@
 
 #include "base/attempt.h"
 #include "base/error.h"
-#include "base/json_in.h"
 #include "cli/confirm.h"
-#include "cli/etcd/seal_source.h"
+#include "cli/etcd/object_readers.h"
 #include "cli/etcd/snapshot.h"
 #include "cli/flag_rules.h"
-#include "cli/local_runner.h"
-#include "cli/machines/commands.h"
-#include "cli/machines/driver.h"
 #include "cli/output.h"
 #include "cli/terminal.h"
 #include "config/duration.h"
 #include "host/rfc3339.h"
-#include "kube/kubeconfig.h"
-#include "kubernetes/paths.h"
 #include "node/reach.h"
-#include "phases/backup/control_plane_backups.h"
-#include "phases/backup/drill_backup.h"
-#include "phases/backup/remote_backup.h"
 #include "phases/etcd/objects/listing.h"
 #include "phases/etcd/undelete/undelete.h"
 #include "report/tokens.h"
 
 namespace kcluster {
 namespace {
-
-struct ObjectsOptions {
-  DrillOptions copy;
-  ObjectSelection selection;
-  std::shared_ptr<SealOptions> seal;
-  std::shared_ptr<MachinesOptions> machines;
-  std::string saved_as;  ///< for a command with a file, which downloads them from there
-  bool only_changed = false, shows_secrets = false, yes = false;
-  UndeleteChoices choices;
-  std::string timeout = "5m";
-};
-
-struct SelectedObjects {
-  std::vector<SavedObject> objects;
-  std::string backup;
-  std::optional<Time> taken;
-};
-
-/// Gets a way to read the backup, and a way to the running cluster.
-using UseBackup =
-    std::function<void(const std::function<SelectedObjects()>& select,
-                       const std::function<std::shared_ptr<Http>()>& connect, LocalRunner& runner)>;
-
-std::vector<SavedObject> objects_here(const BackupFile& backup, const ObjectsOptions& options,
-                                      LocalRunner& runner) {
-  std::vector<SavedObject> objects;
-  const auto tell = runner.observed().tell;
-  with_copy_of(
-      backup, options.copy, runner.ports_for_tools(), runner.stop(),
-      [&](const Client& copy) { objects = select_objects(options.selection, copy, tell); });
-  return objects;
-}
-
-std::vector<SavedObject> objects_on(Remote& remote, const BackupFile& backup,
-                                    const ObjectsOptions& options, LocalRunner& runner) {
-  const auto spool = remote.spool();
-  remote.upload(backup.bytes(), spool / "backup");
-  const auto& selection = options.selection;
-  NodeCommand command{{"etcd", "objects", "--save=" + (spool / "objects").string()}};
-  auto& words = command.words;
-  if (!selection.space.empty()) words.push_back("--namespace=" + selection.space);
-  if (selection.all_namespaces) words.emplace_back("--all-namespaces");
-  for (const auto& each : selection.excluded) words.push_back("--exclude=" + each);
-  if (selection.with_related) words.emplace_back("--with-related");
-  if (selection.only_rows) words.emplace_back("--only-rows");
-  if (options.copy.backup.skip_hash_check) words.emplace_back("--skip-hash-check");
-  words.insert(words.end(), {"--", spool / "backup"});
-  words.insert(words.end(), selection.words.begin(), selection.words.end());
-  remote.run(command, runner.observed().tell);
-  std::string text;
-  remote.download(spool / "objects", [&](std::string_view piece) { text += piece; });
-  remote.remove({spool / "backup", spool / "objects"});
-  std::vector<SavedObject> objects;
-  for (auto& each : require_json(text, "the backup's objects"))
-    objects.push_back(saved_object_from(std::move(each)));
-  return objects;
-}
-
-BackupFile open_named(const ObjectsOptions& options, LocalRunner& runner) {
-  return {options.copy.backup, runner,
-          told_advance("backup", runner.observed().tell, runner.stop())};
-}
-
-void with_backup(const Globals& globals, ObjectsOptions options, const UseBackup& use) {
-  if (globals.rootfs != "/")
-    throw Error("a backup cannot be opened with --rootfs", "remove --rootfs", Exit::usage);
-  if (options.machines->file.empty()) {
-    LocalRunner runner(globals);
-    const auto select = [&] {
-      use_own_backups(runner.observed().files, options.copy.backup.file);
-      const auto backup = open_named(options, runner);
-      return SelectedObjects{objects_here(backup, options, runner), backup.name(), backup.taken()};
-    };
-    const auto connect = [&] {
-      const auto& ports = runner.dry_run() ? runner.observed() : runner.ports();
-      return ports.http(endpoint(read_kubeconfig(paths::admin_conf, ports.files)));
-    };
-    return use(select, connect, runner);
-  }
-  Driver driver(globals, *options.machines);
-  use_backup_settings(driver.file, options.copy.backup, options.seal->key_file);
-  options.copy.backup.control_planes =
-      std::make_shared<ControlPlaneBackups>(driver.file, driver.fleet);
-  auto& remote = driver.fleet.at(first_control_plane(driver));
-  const auto select = [&] {
-    const auto backup = open_named(options, driver.runner);
-    auto objects = objects_on(remote, backup, options, driver.runner);
-    driver.board.close();
-    return SelectedObjects{std::move(objects), backup.name(), backup.taken()};
-  };
-  use(
-      select, [&] { return remote.api(); }, driver.runner);
-}
 
 /// "TYPE/" would select all objects of that type, and "ns/" the whole cluster.
 std::string require_name(const std::string& word) {
@@ -144,38 +42,35 @@ void settle_first_argument(ObjectsOptions& options) {
   options.selection.words.insert(options.selection.words.begin(), std::exchange(first, {}));
 }
 
-void save_objects(const std::vector<SavedObject>& objects, const Path& path, Files& files) {
-  Json all = Json::array();
-  for (const auto& each : objects) all.push_back(saved_object_json(each));
-  files.write(path, all.dump(), {0600, Secrecy::secret});
-}
-
 void show_objects(const Globals& globals, ObjectsOptions options) {
   settle_first_argument(options);
   if (options.saved_as.empty()) options.selection.only_rows = globals.output == "text";
-  with_backup(globals, options, [&](const auto& select, const auto& connect, LocalRunner& runner) {
-    auto objects = select().objects;
-    if (!options.saved_as.empty())
-      return save_objects(objects, options.saved_as, runner.ports_for_tools().files);
+  with_objects_access(globals, options, [&](const ObjectsAccess& access) {
+    if (!options.saved_as.empty()) return save_for_driver(options, access);
+    auto selected =
+        objects_of_backup(options.copy.backup, options.only_changed, access.readers, access.runner);
+    access.end_progress();
     std::optional<Client> cluster;
     if (options.only_changed)
-      cluster.emplace(connect(), Patience{&runner.observed().clock, api_patience});
+      cluster.emplace(access.cluster(), Patience{&access.runner.observed().clock, api_patience});
     const auto result =
-        objects_result(std::move(objects), cluster ? &*cluster : nullptr, options.shows_secrets);
+        objects_result(std::move(selected), cluster ? &*cluster : nullptr, options.shows_secrets);
     globals.output == "text" ? print_text(result.words) : print_value(result.value, globals.output);
   });
 }
 
 Result origin_result(const SelectedObjects& selected, Time now) {
-  if (!selected.taken)
-    return {"backup",
-            {{"name", selected.backup}},
-            "from " + selected.backup + ", a snapshot that does not say when it was taken\n"};
-  const auto age = std::max(std::chrono::floor<Seconds>(now - *selected.taken), Seconds(0));
-  return {"backup",
-          {{"name", selected.backup}, {"time", rfc3339(*selected.taken)}},
-          fmt::format("from {}, as of {} ({} ago)\n", selected.backup, rfc3339(*selected.taken),
-                      short_span(age))};
+  Result origin{"backup", {{"name", selected.source}}, "from " + selected.source};
+  if (const auto time = selected.time) {
+    const auto age = std::max(std::chrono::floor<Seconds>(now - *time), Seconds(0));
+    origin.value["time"] = rfc3339(*time);
+    origin.words += fmt::format(", as of {} ({} ago)\n", rfc3339(*time), short_span(age));
+  } else {
+    origin.words += ", a snapshot that does not say when it was taken\n";
+  }
+  origin.value["notes"] = selected.notes;
+  for (const auto& note : selected.notes) origin.words += note + "\n";
+  return origin;
 }
 
 void undelete_selected(SelectedObjects selected, const ObjectsOptions& options,
@@ -208,14 +103,18 @@ void run_undelete(const Globals& globals, ObjectsOptions options) {
     throw Error("nothing is named", "name a namespace with --namespace, or objects as TYPE/NAME",
                 Exit::usage);
   selection.with_related = true;
-  with_backup(globals, options, [&](const auto& select, const auto& connect, LocalRunner& runner) {
-    if (!runner.dry_run())
-      attempt([&] {  // the plan reports an API that cannot be reached, and retains them too
-        Client api(connect());
-        retain_endangered_volumes(selection, api, runner.observed().tell);
-      });
-    auto selected = select();
-    undelete_selected(std::move(selected), options, connect(), globals.output, runner);
+  with_objects_access(globals, options, [&](const ObjectsAccess& access) {
+    auto& runner = access.runner;
+    std::vector<StoredKind> kinds;
+    attempt([&] {  // The plan reports an API that cannot be reached, and retains those volumes too.
+      Client api(access.cluster());
+      if (!runner.dry_run()) retain_endangered_volumes(selection, api, runner.observed().tell);
+      if (!selection.words.empty()) kinds = stored_kinds(api);
+    });
+    auto selected = objects_before_deletion(options.copy.backup, KeyFilter(selection, kinds),
+                                            access.readers, runner);
+    access.end_progress();
+    undelete_selected(std::move(selected), options, access.cluster(), globals.output, runner);
   });
 }
 
@@ -266,6 +165,8 @@ void add_etcd_objects(CLI::App& etcd, Session& session) {
   command.add_flag("--show-secrets", options->shows_secrets, "print the values of Secrets too");
   command.add_option("--save", options->saved_as)->group("");
   command.add_flag("--with-related", options->selection.with_related)->group("");
+  command.add_flag("--history", options->saves_history)->group("");
+  command.add_option("--etcd-revision", options->etcd_revision)->group("");
   command.add_flag("--only-rows", options->selection.only_rows)->group("");
   add_output(command, session.globals);
   runs(command, session, [&session, options] { show_objects(session.globals, *options); });
@@ -274,7 +175,7 @@ void add_etcd_objects(CLI::App& etcd, Session& session) {
 void add_etcd_undelete(CLI::App& etcd, Session& session) {
   const auto options = std::make_shared<ObjectsOptions>();
   auto& command = add_selecting_command(
-      etcd, "undelete", "bring a namespace or objects back from a backup, and change nothing else",
+      etcd, "undelete", "bring a deleted namespace or objects back, and change nothing else",
       *options);
   command.add_flag(
       "--replace", options->choices.replaces,

@@ -196,6 +196,7 @@ void add_etcd_restore(CLI::App& etcd, Session& session) {
   command->add_flag("--undo,--rollback", options->undo, "revert to the data from before the restore");
   add_restore_choices(*command, options->choices);
   add_pki(*command, *options);
+  command->get_option("--at")->excludes("--undo", "--from-member");
   add_rehearsal(*command, *options);
   command->add_flag("--force", options->force, "the same as --yes");
   const auto* short_flag = command->add_flag("-f", options->force, kShortFlagHelp);

@@ -175,6 +175,11 @@ std::shared_ptr<SealOptions> add_backup_choice(CLI::App& command, BackupChoice& 
   command.add_flag(
       "--skip-hash-check", choice.skip_hash_check,
       "accept a file without a SHA-256 at its end, such as a copy of a member's own database");
+  command
+      .add_option("--at", choice.at,
+                  "use the state of that moment, from the saved changes: an age such as 20m, a time "
+                  "such as 14:30, or latest")
+      ->type_name("TIME");
   add_store_options(command, choice.store);
   return seal;
 }

@@ -119,6 +119,10 @@ class EtcdClient : public Etcd {
     return {database.size(), sha256(database), server->cluster.storage_version};
   }
 
+  std::int64_t watch(std::int64_t from, std::int64_t to, const TakeEvent& take) const override {
+    return any()->watch(from, to, take);
+  }
+
   std::vector<EtcdMember> remove(std::uint64_t id) override {
     const auto server = any();
     auto members = server->remove(id);

@@ -156,10 +156,11 @@ TEST_CASE("a table keeps no contents of the objects, and still shows which have 
   const auto rows = select_objects({.space = "shop", .only_rows = true}, copy.client, {});
   const auto whole = select_objects({"shop"}, copy.client, {});
   for (const auto& row : rows) CHECK(row.object.dump().size() < 500);
-  CHECK(objects_result(rows, nullptr, false).words == objects_result(whole, nullptr, false).words);
+  CHECK(objects_result({rows}, nullptr, false).words ==
+        objects_result({whole}, nullptr, false).words);
   const Json changes{{"ConfigMap shop/edited", "changed"}, {"ConfigMap shop/gone", "deleted"}};
-  CHECK(objects_result(rows, &cluster.client, false).value.at("changes") == changes);
-  CHECK(objects_result(whole, &cluster.client, false).value.at("changes") == changes);
+  CHECK(objects_result({rows}, &cluster.client, false).value.at("changes") == changes);
+  CHECK(objects_result({whole}, &cluster.client, false).value.at("changes") == changes);
 }
 
 }  // namespace kcluster
