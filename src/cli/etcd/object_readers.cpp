@@ -50,8 +50,8 @@ Words selection_flags(const ObjectSelection& selection) {
 }
 
 /// Runs `etcd objects --save` there, and returns what that has saved.
-std::string saved_on(Remote& remote, const Words& words, const Tell& sink) {
-  const auto path = remote.spool() / "objects";
+std::string saved_on(Remote& remote, const Path& spool, const Words& words, const Tell& sink) {
+  const auto path = spool / "objects";
   NodeCommand command{{"etcd", "objects", "--save=" + path.string()}};
   command.words.insert(command.words.end(), words.begin(), words.end());
   remote.run(command, sink);
@@ -62,12 +62,12 @@ std::string saved_on(Remote& remote, const Words& words, const Tell& sink) {
 }
 
 /// `source` are the last flags, and then the backup if there is one.
-std::vector<SavedObject> objects_on(Remote& remote, const Words& source,
+std::vector<SavedObject> objects_on(Remote& remote, const Path& spool, const Words& source,
                                     const ObjectSelection& selection, const Tell& sink) {
   auto words = selection_flags(selection);
   words.insert(words.end(), source.begin(), source.end());
   words.insert(words.end(), selection.words.begin(), selection.words.end());
-  auto saved = require_json(saved_on(remote, words, sink), "the backup's objects");
+  auto saved = require_json(saved_on(remote, spool, words, sink), "the backup's objects");
   if (saved.is_object())
     throw NotInBackup(string_in(saved, "/missing"), string_in(saved, "/remedy"));
   std::vector<SavedObject> objects;
@@ -78,11 +78,11 @@ std::vector<SavedObject> objects_on(Remote& remote, const Words& source,
 ObjectReaders readers_on(Remote& remote, const ObjectsOptions& options, const BackupChoice& choice,
                          const Tell& sink) {
   const auto history = [&] {
-    return read_frame(MemoryBytes(saved_on(remote, {"--history"}, sink)), 0, nullptr);
+    return read_frame(MemoryBytes(saved_on(remote, remote.spool(), {"--history"}, sink)), 0, nullptr);
   };
   const auto from_etcd = [&](std::int64_t revision) {
     // The first argument stands for the backup, so that no object is taken for one.
-    return objects_on(remote, {"--etcd-revision=" + std::to_string(revision), "--", "/"},
+    return objects_on(remote, remote.spool(), {"--etcd-revision=" + std::to_string(revision), "--", "/"},
                       options.selection, sink);
   };
   const auto from_backup = [&](const BackupFile& backup) {
@@ -90,7 +90,7 @@ ObjectReaders readers_on(Remote& remote, const ObjectsOptions& options, const Ba
     remote.upload(backup.bytes(), path);
     Words source{"--", path};
     if (choice.skip_hash_check) source.insert(source.begin(), "--skip-hash-check");
-    auto objects = objects_on(remote, source, options.selection, sink);
+    auto objects = objects_on(remote, path.parent_path(), source, options.selection, sink);
     remote.remove({path});
     return objects;
   };
