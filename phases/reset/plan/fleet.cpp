@@ -67,13 +67,12 @@ std::string removal_summary(const std::string& node, const MachinesFile& file, c
                             const FleetPlan& plan) {
   const auto heir =
       std::ranges::find(file.machines, last_known_address(survey, node), &MachineSpec::address);
-  return fmt::format("drain, remove the {}{}{}{}",
-                     is_control_plane_node(survey.nodes.at(node)) ? "control plane" : "node",
-                     with_etcd_member(node, survey),
-                     heir == file.machines.end()
-                         ? ", reset"
-                         : "; no reset, because " + heir->name + " has its address now",
-                     etcd_without(node, plan, survey));
+  const bool control_plane = is_control_plane_node(survey.nodes.at(node));
+  std::string reset = control_plane ? ", reset, delete its local backups" : ", reset";
+  if (heir != file.machines.end())
+    reset = "; no reset, because " + heir->name + " has its address now";
+  return fmt::format("drain, remove the {}{}{}{}", control_plane ? "control plane" : "node",
+                     with_etcd_member(node, survey), reset, etcd_without(node, plan, survey));
 }
 
 }  // namespace

@@ -12,6 +12,7 @@ using Catch::EndsWith;
 
 /// A cluster of the control planes c1, c2, … and the worker w1.
 struct Pruning {
+  MachinesFile file;
   Survey survey;
   FleetPlan plan;
 
@@ -25,7 +26,7 @@ struct Pruning {
     }
   }
   std::string remove(const std::string& node) {
-    add_removals({node}, MachinesFile(), survey, {.prune = true}, plan);
+    add_removals({node}, file, survey, {.prune = true}, plan);
     return plan.actions().back().summary;
   }
 };
@@ -54,8 +55,8 @@ TEST_CASE("each removal of a control plane says how many failures etcd tolerates
   Pruning five(5);
   CHECK(five.remove("w1") == "drain, remove the node, reset");
   CHECK(five.remove("c1") ==
-        "drain, remove the control plane and its etcd member c1, reset; etcd then has 4 members "
-        "and tolerates 1 failure");
+        "drain, remove the control plane and its etcd member c1, reset, delete its local backups; "
+        "etcd then has 4 members and tolerates 1 failure");
   CHECK_THAT(five.remove("c2"), EndsWith("3 members and tolerates 1 failure"));
   CHECK_THAT(five.remove("c3"), EndsWith("2 members and tolerates no failure"));
   CHECK_THAT(five.remove("c4"), EndsWith("1 member and tolerates no failure"));
@@ -78,7 +79,15 @@ TEST_CASE("a member that is down is one failure that etcd no longer tolerates") 
 TEST_CASE("with an external etcd the plan still says that the node is a control plane") {
   Pruning three(3);
   three.survey.listed_members.clear();
-  CHECK(three.remove("c1") == "drain, remove the control plane, reset");
+  CHECK(three.remove("c1") == "drain, remove the control plane, reset, delete its local backups");
+}
+
+TEST_CASE("a control plane that is not reset keeps its backups") {
+  Pruning three(3);
+  three.survey.nodes["c1"]["status"]["addresses"] = {
+      {{"type", "InternalIP"}, {"address", "10.0.0.9"}}};
+  three.file.machines.push_back({"heir", "10.0.0.9", true});
+  CHECK_THAT(three.remove("c1"), Contains("no reset") && !Contains("backups"));
 }
 
 TEST_CASE("a worker that has outlived its control plane is known by its API balancer's servers") {
