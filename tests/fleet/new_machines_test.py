@@ -37,3 +37,15 @@ class NewMachines(FleetTest):
                 self.assertTrue(self.fleet.read(name, f"/etc/systemd/system/kcluster-certs-{timer}.timer"))
         self.assertIn("serverTLSBootstrap: true", self.fleet.read("w2", "/var/lib/kubelet/config.yaml"))
         self.assertEqual(self.fleet.run(*APPLY).check().actions(), [])
+
+    def test_the_plan_names_the_kubelets_file_modes_when_it_hardens_a_node_and_not_afterwards(self):
+        def steps_with_modes():
+            plan = self.fleet.run(*APPLY).check().actions()
+            self.assertIn("c2: apply the changed settings", " ".join(plan))
+            return [each.partition(":")[0] for each in plan if "the kubelet's unit and configuration to 0600" in each]
+
+        self.fleet.run(*APPLY).check()
+        self.fleet.file["profile"] = "hardened"
+        self.assertCountEqual(steps_with_modes(), self.fleet.nodes())
+        self.fleet.cluster["scheduler"] = {"extraArgs": [{"name": "v", "value": "2"}]}
+        self.assertEqual(steps_with_modes(), [])

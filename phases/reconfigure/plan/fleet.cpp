@@ -6,6 +6,7 @@
 #include "base/text.h"
 #include "kubernetes/api_balancer.h"
 #include "kubernetes/readiness.h"
+#include "plan/hardening.h"
 #include "plan/machines/differences.h"
 #include "plan/machines/file_sets.h"
 
@@ -18,11 +19,22 @@ FleetLane address_lane(const MachinesFile& file, const Survey& survey, const See
            machine.spec.control_plane ? "etcd, control plane, kubelet" : "kubelet"}};
 }
 
-FleetLane settings_lane(const MachinesFile&, const Survey& survey, const SeenMachine& machine) {
+/// Whether the node gets one of the settings by which is_hardened_kubelet() knows the profile.
+bool hardens_kubelet(const MachinesFile& file, const Survey& survey, const std::string& node) {
+  return is_hardened_kubelet(file.config.kubelet) &&
+         std::ranges::any_of(list_in(survey.node_settings, "/" + node), [](const Json& change) {
+           const auto key = string_in(change, "/key");
+           return key == "kubelet.seccompDefault" || key == "kubelet.tlsCipherSuites";
+         });
+}
+
+FleetLane settings_lane(const MachinesFile& file, const Survey& survey, const SeenMachine& machine) {
   const auto& name = machine.spec.name;
   std::vector<std::string> parts, restarts;
   if (const auto due = survey.reconfigured.find(name); due != survey.reconfigured.end()) {
     parts.emplace_back("apply the changed settings");
+    if (hardens_kubelet(file, survey, name))
+      parts.emplace_back("set the mode of the kubelet's unit and configuration to 0600");
     restarts = due->second;
   }
   if (const auto due = machine.due_file_sets.find(kFilesSet); due != machine.due_file_sets.end()) {
