@@ -87,10 +87,18 @@ SUITES = {
     "machine": Suite(NODES, pytest("tests/machine"), RELEASE, ("core", "machine"), _OPTIMIZED | _NEWEST, True),
     "conformance": Suite(
         NODES,
-        pytest("--capture=no", "--timeout=0", "tests/conformance"),
+        pytest("--capture=no", "--timeout=0", "tests/conformance/conformance_test.py"),
         PROGRAM,
         ("core", "upgrade", "conformance"),
         _NEWEST,
+        True,
+    ),
+    "network-policies": Suite(
+        NODES,
+        pytest("--capture=no", "--timeout=0", "tests/conformance/network_policies_test.py"),
+        PROGRAM,
+        (*chosen.node_parts(versions.PREBUILT[1]), "firewall", "network-policies"),
+        {chosen.VARIABLE: chosen.PREBUILT},
         True,
     ),
     "hosts": Suite(NODES, pytest("--capture=no", "--timeout=0", "tests/hosts"), needs_root=True),
@@ -103,7 +111,7 @@ GATE = (
     *("BareAndOffline", "SixthReleaseSite", "LawsFromAFile", "WithExternalEtcd", "OneMachine"),
     *("OfflineCrio", "AlertRules"),
 )
-_ON_REQUEST = ("machine", "hosts", "conformance", *live_classes.ON_REQUEST)
+_ON_REQUEST = ("machine", "hosts", "conformance", "network-policies", *live_classes.ON_REQUEST)
 
 
 def everything() -> list[str]:
@@ -146,7 +154,9 @@ def select(word: str, kubernetes: str = chosen.NAME) -> dict[str, Suite]:
     if path.is_file() and path.parts[:2] == ("tests", "unit"):
         return {word: _unit_file(path, inner)}
     if path.is_file() and path.suffix == ".py" and path.parent.name != "live":
-        return {word: replace(SUITES.get(path.parent.name, SUITES["lab"]), command=pytest(word))}
+        of_directory = SUITES.get(path.parent.name, SUITES["lab"])
+        whole = next((each for each in SUITES.values() if each.command[-1] == file), of_directory)
+        return {word: replace(whole, command=pytest(word))}
     its_class, _, test = inner.partition("::")
     names = [
         name

@@ -26,7 +26,8 @@ class Jobs(unittest.TestCase):
 
     def test_every_suite_is_part_of_all_but_for_smaller_ones_and_those_on_request(self):
         smaller = {"fleet-once", "fleet-gate", "fleet", "faults", "compare", "packages"}
-        self.assertEqual(suites.SUITES.keys() - suites.everything(), {*smaller, "machine", "hosts", "conformance"})
+        on_request = {"machine", "hosts", "conformance", "network-policies"}
+        self.assertEqual(suites.SUITES.keys() - suites.everything(), smaller | on_request)
 
     def test_the_tables_name_only_jobs_that_exist(self):
         tables = (live_classes.LARGE, live_classes.ALONE, live_classes.OPTIMIZED, live_classes.NEWEST_ONLY)
@@ -69,6 +70,10 @@ class Selecting(unittest.TestCase):
         self.assertEqual((suite.command[-1], suite.builds, suite.parts), (test, suites.PROGRAM, ("compare",)))
         (unit,) = suites.select("tests/unit/kube/client_test.cpp").values()
         self.assertEqual(unit.builds, ("fast:unit_kube",))
+
+    def test_a_file_that_is_a_suite_gets_its_own_parts_and_not_those_of_its_directory(self):
+        (suite,) = suites.select("tests/conformance/network_policies_test.py").values()
+        self.assertEqual(suite.parts, suites.SUITES["network-policies"].parts)
 
     def test_a_live_file_stands_for_its_classes_and_one_test_does_not_count_as_its_class(self):
         self.assertEqual(list(suites.select("tests/live/laws_test.py")), ["Laws", "LawsFromAFile"])

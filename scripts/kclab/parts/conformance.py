@@ -1,6 +1,7 @@
 """Kubernetes' conformance suite, and one archive with the images that its specs run.
 
 The suite's own programs are built from Kubernetes' module. The tools that specs call in containers are Debian's.
+The NetworkPolicy specs need only agnhost, and are built for the prebuilt Kubernetes.
 """
 
 import os
@@ -10,7 +11,7 @@ from pathlib import Path
 from . import archive, images, kubernetes, modules, packages, toolchain
 from .part import Part
 from .step import Step
-from .versions import CURRENT
+from .versions import CURRENT, PREBUILT
 
 RECIPE = "1"  # to be raised when what follows packs something else
 ARCHIVE = "images/conformance.tar"
@@ -18,6 +19,9 @@ SUITE = kubernetes.suite("e2e", CURRENT)
 AGNHOST = kubernetes.program(f"{kubernetes.MODULE}/test/images/agnhost", CURRENT)
 API_SERVER = kubernetes.program("k8s.io/sample-apiserver", CURRENT)
 SETUID = kubernetes.program(f"{kubernetes.MODULE}/test/images/nonewprivs", CURRENT)
+POLICY_ARCHIVE = "images/network-policies.tar"
+POLICY_SUITE = kubernetes.suite("e2e", PREBUILT[1])
+POLICY_AGNHOST = kubernetes.program(f"{kubernetes.MODULE}/test/images/agnhost", PREBUILT[1])
 BUSYBOX = images.unpacked_root("busybox-root", "image/busybox-root.tar", ("busybox-static",))
 ORIGINAL_BUSYBOX = "image/busybox"
 TOOLS = images.unpacked_root(
@@ -36,6 +40,10 @@ def parts() -> list[Part]:
     busybox = Part("busybox", (ORIGINAL_BUSYBOX,), (RECIPE, packages.codename()), _build_busybox)
     needs = (SUITE, AGNHOST, API_SERVER, SETUID, BUSYBOX, busybox, TOOLS)
     return [Part("image-conformance", (ARCHIVE,), (RECIPE,), _pack, needs)]
+
+
+def policy_parts() -> list[Part]:
+    return [Part("image-network-policies", (POLICY_ARCHIVE,), (RECIPE,), _pack_agnhost, (POLICY_SUITE, POLICY_AGNHOST))]
 
 
 def _build_busybox(step: Step) -> None:
@@ -69,13 +77,22 @@ def _with_applets(step: Step, root: Part, links: dict[str, str]) -> list[Path]:
     return [base, _layer(step, root.name, files, applets | {"usr/bin/env": "/bin/busybox"} | links)]
 
 
+def _tags(step: Step, suite: Part, name: str) -> list[str]:
+    listed = step.read((str(step.cache / suite.outputs[0]), "--list-images")).split()
+    return sorted({tag for tag in listed if tag.startswith(f"registry.k8s.io/e2e-test-images/{name}:")})
+
+
+def _pack_agnhost(step: Step) -> None:
+    layer = _layer(step, "agnhost", {"agnhost": step.cache / POLICY_AGNHOST.outputs[0]}, {})
+    image = archive.Image(_tags(step, POLICY_SUITE, "agnhost"), [layer], ["/agnhost"], ["pause"])
+    archive.write_images(step.output(POLICY_ARCHIVE), [image])
+
+
 def _pack(step: Step) -> None:
     sources = modules.fetch(step, toolchain.provide(step), kubernetes.MODULE, CURRENT).folder / "test/images"
-    listed = step.read((str(step.cache / SUITE.outputs[0]), "--list-images")).split()
 
     def image(name: str, layers: list[Path], entrypoint: list[str], command: list[str]) -> archive.Image:
-        tags = sorted({tag for tag in listed if tag.startswith(f"registry.k8s.io/e2e-test-images/{name}:")})
-        return archive.Image(tags, layers, entrypoint, command)
+        return archive.Image(_tags(step, SUITE, name), layers, entrypoint, command)
 
     tools = _with_applets(step, TOOLS, {"bin/sh": "bash", "bin/nc": "nc.openbsd"})
     own = {name: sources / "agnhost/porter" / name for name in ("localhost.crt", "localhost.key")}

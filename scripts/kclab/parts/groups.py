@@ -111,6 +111,7 @@ _GROUPS = {
     "metrics-server": lambda: [images.metrics_server()], "client": lambda: [images.client()],
     "firewall": lambda: [images.firewall()],
     "etcd-tools": lambda: [others.etcd()], "conformance": conformance.parts,
+    "network-policies": conformance.policy_parts,
     "addons": addons.parts, "named-addons": addons.by_name,
     "e2e": lambda: [kubernetes.e2e_kubeadm(CURRENT)],
 }
