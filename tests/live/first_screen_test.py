@@ -22,6 +22,7 @@ from live.consoles import DOCS, README, lines_to_type
 from live.fitness import CONFIG
 from live.guide import with_lab_settings
 from live.internet import Internet, bring_package
+from live.policies import Policies
 from live.protections import Protected
 from live.systems_test import PREPARED
 
@@ -33,13 +34,15 @@ def minor(version: str) -> str:
     return version.rpartition(".")[0]
 
 
-class OwnMachines(Protected, unittest.TestCase):
+class OwnMachines(Policies, Protected, unittest.TestCase):
     """As a user with sudo, on a laptop and three machines that have only what Debian's standard installation has."""
 
     def boot(self) -> None:
         lab = own_lab(type(self), "liveown")
         self.laptop = lab.node("laptop", "192.168.1.50").up(None, System(BARE, ssh=True))
         self.nodes = [lab.node(name).up(None, System(BARE, ssh=True)) for name in (CONTROL, *WORKERS[:2])]
+        self.control, self.worker, _ = self.nodes
+        self.cluster = Cluster(lab, self.control)
         internet = Internet(self.addClassCleanup, lab, [self.laptop, *self.nodes])
         internet.publish_packages(KUBERNETES)
         internet.publish_images(KUBERNETES)
@@ -90,6 +93,8 @@ class OwnMachines(Protected, unittest.TestCase):
         self.assertIn("no changes", self.type(apply))
         sh(self.nodes[0], f"{SCRIPTS}setup-kubetools.sh {KUBERNETES} --only-kubectl")
         self.assert_is_protected(*self.nodes)
+        self.start_pods_and_policy()
+        self.assert_policy_holds()
 
 
 class FirstScreen(unittest.TestCase):
