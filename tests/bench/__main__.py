@@ -16,6 +16,7 @@ from bench import (
     bundle,
     changes,
     check,
+    defaults,
     join,
     large,
     live,
@@ -66,6 +67,7 @@ ENDS = {
     "upgrade-parts": upgrade.parts,
     "reconfigure": changes.reconfigure,
     "apply": changes.apply,
+    "defaults": defaults.cost,
     "blank": blank.first_cluster,
     "driver": changes.driver,
     "check": check.check,
@@ -84,6 +86,7 @@ ENDS = {
 
 # Groups of components that cases need beyond nodes of two versions.
 PARTS = {"maintenance": "client", "maintenance-ha": "client", "patch": "client", "upgrade-path": "prebuilt-path"}
+PARTS["defaults"] = "firewall"
 PARTS |= dict.fromkeys(("recover", *storage.NAMES), "etcd-tools")
 ON_SHARED_CLUSTER = "join join-asks join-cp cp-asks reset reset-cp renew join-bound reset-bound many doctor".split()
 TARGETS = {"simulated": "simulated_fleet", **dict.fromkeys(storage.NAMES, "restore_alone")}
