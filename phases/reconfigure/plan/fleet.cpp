@@ -28,7 +28,8 @@ bool hardens_kubelet(const MachinesFile& file, const Survey& survey, const std::
          });
 }
 
-FleetLane settings_lane(const MachinesFile& file, const Survey& survey, const SeenMachine& machine) {
+FleetLane settings_lane(const MachinesFile& file, const Survey& survey,
+                        const SeenMachine& machine) {
   const auto& name = machine.spec.name;
   std::vector<std::string> parts, restarts;
   if (const auto due = survey.reconfigured.find(name); due != survey.reconfigured.end()) {
