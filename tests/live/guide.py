@@ -11,6 +11,7 @@ import unittest
 from concurrent.futures import ThreadPoolExecutor
 
 from kclab.cluster import CONFIG
+from kclab.parts.versions import CURRENT
 from kclab.settings import CACHE, KUBERNETES
 from live.changes import sh
 from live.clusters import own_lab
@@ -62,6 +63,7 @@ class Guide(unittest.TestCase):
         return written
 
     def create(self, node, name, text):
+        text = text.replace(f"kubernetesVersion: {CURRENT}", f"kubernetesVersion: {KUBERNETES}")
         whole = with_lab_settings(text) if "kind: ClusterConfiguration" in text else text
         self.type(node, f"cat >{name} <<'END'\n{self.adapted(whole)}END")
 
