@@ -17,6 +17,7 @@ from bench import (
     bundle,
     changes,
     check,
+    defaults,
     join,
     large,
     live,
@@ -67,6 +68,7 @@ ENDS = {
     "upgrade-parts": upgrade.parts,
     "reconfigure": changes.reconfigure,
     "apply": changes.apply,
+    "defaults": defaults.cost,
     "blank": blank.first_cluster,
     "driver": changes.driver,
     "check": check.check,
@@ -87,6 +89,7 @@ ENDS = {
 # Groups of components that cases need beyond nodes of two versions.
 PARTS = {"maintenance": "client", "maintenance-ha": "client", "patch": "client", "upgrade-path": "prebuilt-path"}
 PARTS |= dict.fromkeys(("recover", "changes", *storage.NAMES), "etcd-tools")
+PARTS["defaults"] = "firewall"
 ON_SHARED_CLUSTER = "join join-asks join-cp cp-asks reset reset-cp renew join-bound reset-bound many doctor".split()
 TARGETS = {"simulated": "simulated_fleet", **dict.fromkeys(storage.NAMES, "restore_alone")}
 
