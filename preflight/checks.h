@@ -80,6 +80,8 @@ Findings check_etcd_client_files(const CheckPlan& plan, const ReadPorts& look);
 Findings check_external_etcd(const CheckPlan& plan, const ReadPorts& look);
 // upgrade_cluster.cpp
 Findings check_nodes_ready(const CheckPlan& plan, const ReadPorts& look);
+Findings check_pressure(const CheckPlan& plan, const ReadPorts& look);
+Findings check_findings(const CheckPlan& plan, const ReadPorts& look);
 Findings check_components(const CheckPlan& plan, const ReadPorts& look);
 Findings check_etcd_members(const CheckPlan& plan, const ReadPorts& look);
 Findings check_skew(const CheckPlan& plan, const ReadPorts& look);

@@ -111,6 +111,20 @@ Findings check_nodes_ready(const CheckPlan& plan, const ReadPorts&) {
   return out;
 }
 
+Findings check_pressure(const CheckPlan& plan, const ReadPorts&) {
+  Findings out;
+  for (const auto& each : plan.upgrade.seen.findings)
+    if (each.name == "pressure") out.push_back(error("NodePressure", each.what, each.remedy));
+  return out;
+}
+
+Findings check_findings(const CheckPlan& plan, const ReadPorts&) {
+  Findings out;
+  for (const auto& each : plan.upgrade.seen.findings)
+    if (each.name != "pressure") out.push_back(warning("Findings", each.what, each.remedy));
+  return out;
+}
+
 Findings check_components(const CheckPlan& plan, const ReadPorts&) {
   Findings out;
   for (const auto& each : plan.upgrade.seen.faults)

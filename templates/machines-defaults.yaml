@@ -16,6 +16,7 @@ runtime: @runtime@ # containerd or cri-o
 # vxlan works in clouds and across routers, and bridge only on a plain network segment; neither enforces NetworkPolicies.
 podNetwork: @network@  # or calico, flannel, none, or manifests by path or https URL: [a.yaml, b.yaml]
 renewCertificates: true   # with a daily timer on each control plane
+# notify: {urlFile: notify-url.txt}   # a Slack webhook or an ntfy topic hears when something is wrong
 profile: hardened   # an audit log, verified kubelets, no anonymous access, and more of the CIS benchmark
 # packages: [nfs-common, open-iscsi]
 # kernelModules: [iscsi_tcp]

@@ -93,6 +93,7 @@ SEQUENCE = (
     "token delete abcdef",
     "join-command",
     "status --install-timer --textfile /root/kcluster.prom",
+    "status --monitor --install-timer",
     "!init --config /root/cluster.yaml",
     "!join 192.168.1.20:6443 --token abcdef.0123456789abcdef --discovery-token-unsafe-skip-ca-verification",
     "etcd compact REVISION",

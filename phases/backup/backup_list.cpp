@@ -6,6 +6,7 @@
 
 #include "base/error.h"
 #include "base/parallel.h"
+#include "base/size_text.h"
 #include "host/rfc3339.h"
 #include "phases/backup/backup_histories.h"
 #include "phases/backup/changes/store.h"

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/error.h"
+#include "base/size_text.h"
 #include "kubernetes/paths.h"
 #include "phases/backup/changes/store.h"
 #include "report/columns.h"

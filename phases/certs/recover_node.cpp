@@ -2,7 +2,9 @@
 
 #include <fmt/format.h>
 
+#include "base/attempt.h"
 #include "base/error.h"
+#include "kubernetes/paths.h"
 #include "node/read_configuration.h"
 #include "observe/etcd.h"
 #include "phases/certs/recover.h"
@@ -128,6 +130,17 @@ void tell_leaderless(Report& report) {
 }
 
 }  // namespace
+
+bool needs_recovery_first(const Ports& ports) {
+  const auto needs = attempt([&] {
+    if (!manifest_place(ports.files, "kube-apiserver")) return false;
+    const auto pem = read_kubeconfig(paths::kubelet_conf, ports.files).certificate;
+    const auto expires = Certificate::parse(pem, paths::kubelet_conf).front().not_after();
+    return expires <= std::chrono::floor<Seconds>(ports.clock.now()) ||
+           read_recovery(ports.files).has_value();
+  });
+  return needs.value.value_or(false);
+}
 
 void recover_node(const RecoverOptions& options, Runner& runner) {
   if (options.access.endpoint) access_of(options, runner.observed().files);

@@ -12,6 +12,10 @@ struct RecoverOptions {
   bool restarts = true;  ///< false with --rootfs: what runs here is not that node
 };
 
+/// Whether this is a control plane on which a renewal would wait in vain: its kubelet's certificate
+/// has expired, or a recovery is unfinished.
+bool needs_recovery_first(const Ports& ports);
+
 /// Brings this node back after its certificates have expired.
 void recover_node(const RecoverOptions& options, Runner& runner);
 

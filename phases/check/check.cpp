@@ -19,12 +19,14 @@
 #include "observe/stored_configuration.h"
 #include "phases/check/excuses.h"
 #include "phases/check/objects.h"
+#include "phases/check/old_pods.h"
 #include "phases/check/on_node.h"
 #include "phases/network/bridge.h"
 #include "plan/images.h"
 #include "plan/machines/few_names.h"
 #include "status/cluster_faults.h"
 #include "status/core_objects.h"
+#include "status/findings/served_certificates.h"
 #include "status/nodes.h"
 #include "status/pending_pods.h"
 #include "status/pod_network.h"
@@ -100,6 +102,7 @@ class ClusterCheck {
     if (!has_passed) diagnose();
     seen_.claims_policies = network_.claims_policies;
     if (has_passed && network_.claims_policies) try_policy();
+    if (has_passed && access_.only.empty()) try_old_pods();
     // After `apply`, an add-on that its user has removed only explains what has failed.
     if (!has_passed || access_.only.empty()) add_object_faults();
     excuse_what_could_not_work();
@@ -151,6 +154,25 @@ class ClusterCheck {
     } catch (const Error&) {
       if (in_step) throw;
       return false;
+    }
+  }
+
+  void try_old_pods() {
+    attempt([&] {
+      std::ranges::move(pods_without_network(api_, *access_.api(2 * kQuickTimeout)),
+                        std::back_inserter(seen_.cluster_faults));
+    });
+  }
+
+  /// One that is refused takes the place of the failed call that it explains.
+  void add_served_certificates(std::vector<BlockingWebhook>& failing, std::vector<Finding>& faults) {
+    for (const auto& each : attempt(access_.certificates).value.value_or(HealthFindings())) {
+      const bool fails = each.is_problem() && !each.due;
+      std::erase_if(failing, [&](const BlockingWebhook& webhook) {
+        return fails && each.subject.starts_with(webhook.kind + "/" + webhook.name + " ");
+      });
+      faults.push_back({fails ? Finding::Weight::error : Finding::Weight::warning, "webhook", "",
+                        each.what, remedy_text(each.remedy, "")});
     }
   }
 
@@ -391,6 +413,7 @@ class ClusterCheck {
       webhook.why = node->name + " cannot connect to it";
       webhooks.push_back(webhook);
     }
+    if (access_.only.empty()) add_served_certificates(webhooks, faults);
     for (const auto& each : webhooks)
       faults.push_back({each.concerns_cluster ? Finding::Weight::error : Finding::Weight::warning,
                         "webhook", "", each.what(), each.remedy()});
@@ -574,6 +597,11 @@ CheckEvidence check_from_this_node(const std::string& kubeconfig, Millis timeout
       .describe =
           [&](auto&, auto& address, auto& destinations) {
             return describe_network(address, destinations, ports);
+          },
+      .certificates =
+          [&] {
+            return served_certificate_findings(Client(ports.http(server)), ports.http,
+                                               ports.clock.now());
           }};
   const auto run = new_check_run();
   const auto clean_up = [&] {  // if this fails, their deadline removes them

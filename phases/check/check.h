@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "diagnosis/check_evidence.h"
+#include "diagnosis/health_finding.h"
 #include "workflow/runner.h"
 
 namespace kcluster {
@@ -21,6 +22,8 @@ struct CheckAccess {
                             const std::vector<std::string>& destinations)>
       describe;
   std::set<std::string> only = {};  ///< the nodes to check; empty: all
+  /// served_certificate_findings(), on a node (status/findings/served_certificates.h).
+  std::function<HealthFindings()> certificates = [] { return HealthFindings(); };
 };
 
 /// A new name for the objects of one run (phases/check/objects.h).

@@ -1,6 +1,7 @@
 #include "phases/check/fleet.h"
 
 #include "base/attempt.h"
+#include "base/json_in.h"
 #include "machines/transport/protocol.h"
 #include "phases/check/agent_calls.h"
 #include "phases/check/check.h"
@@ -17,6 +18,13 @@ CheckReport check_machines(const MachinesFile& file, const std::string& leader, 
   access.describe = [&](const std::string& node, const std::string& address,
                         const std::vector<std::string>& destinations) {
     return fleet.at(node).call(agent::describe_network, {address, destinations});
+  };
+  access.certificates = [&] {
+    const auto status = fleet.at(leader).query(node_command::status());
+    HealthFindings found;
+    for (const auto& each : list_in(status, "/findings"))
+      if (string_in(each, "/name") == "webhook-certificate") found.push_back(finding_in(each));
+    return found;
   };
   for (const auto& machine : file.machines)
     if (!fleet.failure(machine.name)) access.probing.insert(machine.name);

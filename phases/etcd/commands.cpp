@@ -12,6 +12,7 @@
 #include "phases/backup/report/snapshot.h"
 #include "report/etcd.h"
 #include "status/backup_timer.h"
+#include "status/findings/etcd_space.h"
 
 namespace kcluster {
 namespace {
@@ -43,7 +44,9 @@ void report_etcd_members(const Etcd& etcd, Ports& ports) {
 }
 
 void report_etcd_status(const Etcd& etcd, std::size_t width, Ports& ports) {
-  ports.report.results.push_back(status_result(look_at_health(etcd), MemberColumns::all, width));
+  auto health = look_at_health(etcd);
+  add_quota_of_manifest(health, ports.files);
+  ports.report.results.push_back(status_result(health, MemberColumns::all, width));
 }
 
 void report_etcd_alarms(const Etcd& etcd, Ports& ports) {

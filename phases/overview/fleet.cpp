@@ -9,6 +9,7 @@
 #include "base/shell.h"
 #include "base/text.h"
 #include "phases/overview/apply_remedy.h"
+#include "phases/overview/fleet_findings.h"
 #include "phases/overview/remedy_for_file.h"
 #include "phases/overview/report/cluster_status.h"
 #include "phases/reset/plan/fleet.h"
@@ -72,10 +73,17 @@ bool has_found(const Json& diagnosis, const std::string& cause) {
                              [&](const Json& each) { return string_in(each, "/name") == cause; });
 }
 
+/// That explains a cluster that is down, so no lost machine needs to be suspected.
+bool has_expired(const Answers& diagnoses) {
+  return std::ranges::any_of(
+      diagnoses, [](const auto& each) { return has_found(each.second, "certificate-expired"); });
+}
+
 bool is_repetition(const std::string& cause, const MachineSpec& machine,
                    const std::optional<Finding>& loss, const MachinesFile& file,
                    const Answers& diagnoses) {
-  if (cause == "quorum-lost") return is_about_quorum(loss);
+  if (cause == "quorum-lost") return is_about_quorum(loss) || has_expired(diagnoses);
+  if (cause == "api-down" || cause == "api-unreachable") return has_expired(diagnoses);
   // Until its Node is NotReady, the control planes see a stopped kubelet as an unreachable one.
   if (cause == "kubelet-access")
     return std::ranges::any_of(
@@ -188,6 +196,81 @@ ClusterVerdict fleet_verdict(const Json& cluster, const Answers& answers, const 
   return verdict;
 }
 
+bool is_about_expired(const HealthFinding& finding) { return finding.name.ends_with("-expired"); }
+
+/// While admin.conf itself is due, its renewal comes first.
+HealthFindings with_this_computer(HealthFindings findings, const MachinesFile& file, Fleet& fleet,
+                                  Runner& runner) {
+  const auto is_renewal = [](const HealthFinding& each) {
+    return each.remedy.with_file.starts_with("certs ");
+  };
+  if (std::ranges::none_of(findings, is_renewal))
+    std::ranges::move(findings_of_this_computer(file, fleet, runner.observed()),
+                      std::back_inserter(findings));
+  std::ranges::stable_partition(findings, &HealthFinding::is_problem);
+  return findings;
+}
+
+/// The first control plane's, unless another machine or this computer knows of a problem.
+Json health_of_fleet(const Json& cluster, const HealthFindings& findings) {
+  auto health = value_in(cluster, "/health");
+  const auto state = verdict_in(cluster).health;
+  if (cluster.is_null() || state >= ClusterHealth::degraded) return health;
+  Cells reasons;
+  for (const auto& each : findings)
+    if (each.is_problem()) reasons.push_back(placed_text(each, ""));
+  if (reasons.empty()) return health;
+  return {{"state", health_name(ClusterHealth::degraded)}, {"reasons", reasons}};
+}
+
+std::string health_words(const Json& health, const HealthFindings& findings,
+                         const std::optional<Finding>& loss, const MachinesFile& file) {
+  const auto state = string_in(health, "/state");
+  auto words = health.is_null() ? "no API server responded\n" : "cluster health: " + state + "\n";
+  if (state == "unknown")
+    for (const auto& each : list_in(health, "/reasons")) words += "  " + string_in(each, "") + "\n";
+  const bool has_cause = std::ranges::any_of(findings, is_about_expired);
+  for (const auto& each : findings) {
+    const bool is_part = each.remedy.with_file == "doctor";
+    const bool is_etcd = each.name == "quorum-lost" || each.name == "etcd-down";
+    if ((is_etcd && is_about_quorum(loss)) || (is_part && (health.is_null() || has_cause))) continue;
+    words += finding_line(each, file);
+  }
+  return words + (loss ? loss_words(*loss) : "");
+}
+
+Json findings_json(const HealthFindings& findings) {
+  auto list = Json::array();
+  for (const auto& each : findings) list.push_back(finding_json(each));
+  return list;
+}
+
+std::string remedy_of(const Json& ailment, const MachineSpec& machine, const MachinesFile& file) {
+  if (!ailment.contains("fix"))
+    return remedy_for_file(string_in(ailment, "/remedy"), file, machine.name);
+  return remedy_for_file(trusted_remedy(remedy_in(ailment["fix"]), machine), file);
+}
+
+/// Each risk that has a command, once.
+std::string risk_remedies(const Answers& diagnoses, const MachinesFile& file, Fleet& fleet,
+                          Runner& runner) {
+  Cells lines;
+  HealthFindings known;
+  for (const auto& machine : file.machines)
+    for (const auto& risk : list_in(diagnoses.at(machine.name), "/risks")) {
+      if (!risk.contains("fix")) continue;
+      if (!machine.control_plane && string_in(risk, "/name") == "ca-expires-soon") continue;
+      known.emplace_back().remedy = remedy_in(risk["fix"]);
+      const auto remedy = remedy_of(risk, machine, file);
+      const auto line = fmt::format("risk: {}; {}\n", string_in(risk, "/summary"), remedy);
+      if (!remedy.empty() && std::ranges::count(lines, line) == 0) lines.push_back(line);
+    }
+  for (const auto& each : with_this_computer(known, file, fleet, runner))
+    if (each.name == "kubeconfig-expires" && !has_expired(diagnoses))
+      lines.push_back(finding_line(each, file));
+  return lines.empty() ? "" : "\n" + join(lines, "");
+}
+
 /// Each text once, below the machines that it is about.
 class SharedTexts {
  public:
@@ -242,20 +325,18 @@ Overview status_overview(const std::string& file_name, const MachinesFile& file,
                          [&](const MachineSpec& machine, const Json& own) {
                            return status_rows(machine, own, cluster);
                          });
-  auto words = cluster.is_null() ? "no API server responded\n"
-                                 : "cluster health: " + string_in(cluster, "/health/state") + "\n";
-  const auto loss = string_in(cluster, "/health/state") == "healthy" && fleet.failures().empty()
+  const auto findings = with_this_computer(merged_findings(answers, file), file, fleet, runner);
+  const bool is_explained = std::ranges::any_of(findings, is_about_expired) && cluster.is_null();
+  const bool is_healthy = string_in(cluster, "/health/state") == "healthy";
+  const auto loss = (is_healthy || is_explained) && fleet.failures().empty()
                         ? std::nullopt
                         : loss_or_blank(file, gather_facts(file, fleet), fleet, runner);
-  for (const auto& each : list_in(cluster, "/health/reasons"))
-    if (!is_about_quorum(loss) ||
-        std::ranges::count(list_in(cluster, "/health/etcdReasons"), each) == 0)
-      words += "  " + remedy_for_file(string_in(each, ""), file) + "\n";
-  words += missing_protections_line(list_in(cluster, "/missingProtections"));
-  for (const auto& warning : list_in(cluster, "/warnings"))
-    words += "warning: " + remedy_for_file(string_in(warning, ""), file) + "\n";
-  if (loss) words += loss_words(*loss);
-  report.results.insert(report.results.begin(), {"health", value_in(cluster, "/health"), words});
+  const auto health = health_of_fleet(cluster, findings);
+  const auto words = health_words(health, findings, loss, file) +
+                     missing_protections_line(list_in(cluster, "/missingProtections"));
+  report.results.insert(report.results.begin(), {"health", health, words});
+  report.results.push_back({"findings", findings_json(findings), ""});
+  if (!cluster.is_null()) cluster["health"] = health;
   Overview overview{report, {}, fleet_verdict(cluster, answers, file, fleet)};
   if (report.results.front().value.is_null())
     overview.error = Error("the cluster did not respond", "kcluster doctor -f " + file_name);
@@ -269,7 +350,7 @@ Overview doctor_overview(const MachinesFile& file, Fleet& fleet, Runner& runner)
   const auto survey = gather_facts(file, fleet);
   const bool api_works = do_control_planes_reach_api(file, answers);
   auto loss = loss_or_blank(file, survey, fleet, runner);
-  if (prefer_diagnoses(file, answers, fleet)) loss.reset();
+  if (prefer_diagnoses(file, answers, fleet) || has_expired(answers)) loss.reset();
   Error found("root causes were found");
   bool has_cause = false;
   const auto rows_of = [&](const MachineSpec& machine, const Json& answer) {
@@ -282,7 +363,7 @@ Overview doctor_overview(const MachinesFile& file, Fleet& fleet, Runner& runner)
       const auto remedy =
           apply_repairs(string_in(cause, "/name"), survey.machine(machine.name), file, api_works)
               ? file.command("apply")
-              : remedy_for_file(string_in(cause, "/remedy"), file, machine.name);
+              : remedy_of(cause, machine, file);
       add_once({Finding::Weight::error, string_in(cause, "/subject"), machine.name,
                 string_in(cause, "/what"), remedy},
                found.findings);
@@ -294,6 +375,7 @@ Overview doctor_overview(const MachinesFile& file, Fleet& fleet, Runner& runner)
     return rows;
   };
   Overview overview{table_of(file, fleet, answers, {"STATE", "FINDING"}, rows_of)};
+  overview.report.results.front().words += risk_remedies(answers, file, fleet, runner);
   // The error of machines that have failed takes the place of this one.
   if (loss && loss->weight == Finding::Weight::error && fleet.failures().empty())
     found.findings.insert(found.findings.begin(), *loss);
@@ -310,6 +392,7 @@ Overview expiration_overview(std::optional<unsigned> warn_days, const MachinesFi
     return remote.query(node_command::status()).at("certificates");
   });
   std::set<std::string> expiring;
+  bool has_expiring_ca = false;
   const auto rows_of = [&](const MachineSpec& machine, const Json& certificates) {
     Rows rows;
     for (const auto& each : certificates) {
@@ -317,7 +400,9 @@ Overview expiration_overview(std::optional<unsigned> warn_days, const MachinesFi
       const Seconds left(seconds.is_number_integer() ? seconds.get<std::int64_t>() : 0);
       rows.push_back({string_in(each, "/expires"), left < Seconds(0) ? "expired" : short_span(left),
                       string_in(each, "/file")});
-      if (warn_days && left < std::chrono::days(*warn_days)) expiring.insert(machine.name);
+      if (!warn_days || left >= std::chrono::days(*warn_days)) continue;
+      expiring.insert(machine.name);
+      has_expiring_ca |= value_in(each, "/isCA") == true;
     }
     return rows;
   };
@@ -325,8 +410,18 @@ Overview expiration_overview(std::optional<unsigned> warn_days, const MachinesFi
   if (warn_days && !expiring.empty())
     overview.error = Error(fmt::format("certificates expire within {} days on {}", *warn_days,
                                        fmt::join(expiring, ", ")),
-                           "there: kcluster certs renew all");
+                           file.command(has_expiring_ca ? "certs rotate-ca all" : "certs renew all"));
   return overview;
+}
+
+void add_saved_kubeconfigs(std::optional<unsigned> warn_days, const MachinesFile& file,
+                           Fleet& fleet, const Ports& ports, Overview& overview) {
+  for (const auto& each : findings_of_this_computer(file, fleet, ports)) {
+    overview.report.results.front().words += finding_line(each, file);
+    const auto left = each.due.value_or(Time()) - ports.clock.now();
+    if (warn_days && !overview.error && left < std::chrono::days(*warn_days))
+      overview.error = Error(each.what, file.command("apply"));
+  }
 }
 
 Overview audit_overview(AuditShown shown, const std::string& fail_on, const MachinesFile& file,

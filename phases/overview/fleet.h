@@ -26,6 +26,9 @@ Overview status_overview(const std::string& file_name, const MachinesFile& file,
 Overview doctor_overview(const MachinesFile& file, Fleet& fleet, Runner& runner);
 Overview expiration_overview(std::optional<unsigned> warn_days, const MachinesFile& file,
                              Fleet& fleet);
+/// To that overview: the cluster's entries in the user's kubeconfig, if they expire soon.
+void add_saved_kubeconfigs(std::optional<unsigned> warn_days, const MachinesFile& file,
+                           Fleet& fleet, const Ports& ports, Overview& overview);
 /// `fail_on` is "", "fail" or "warning", as for one node.
 Overview audit_overview(AuditShown shown, const std::string& fail_on, const MachinesFile& file,
                         Fleet& fleet);

@@ -2,6 +2,7 @@
 #include <string>
 
 #include "config/machines.h"
+#include "diagnosis/health_finding.h"
 
 namespace kcluster {
 
@@ -10,5 +11,8 @@ namespace kcluster {
 /// are. So does one into which the machine has put anything that a shell would interpret.
 std::string remedy_for_file(const std::string& text, const MachinesFile& file,
                             const std::string& machine = {});
+
+/// For a reader at that file: its command with -f, or else the command through `exec`.
+std::string remedy_for_file(const Remedy& remedy, const MachinesFile& file);
 
 }  // namespace kcluster

@@ -2,14 +2,17 @@
 
 #include <fmt/format.h>
 
+#include <future>
 #include <set>
 
 #include "base/attempt.h"
 #include "kubernetes/paths.h"
 #include "node/endpoint/virtual_ip.h"
 #include "node/reach.h"
+#include "observe/services.h"
 #include "status/api_balancer.h"
-#include "status/backup_timer.h"
+#include "status/components.h"
+#include "status/findings/units.h"
 #include "status/leftovers.h"
 #include "status/pending_restarts.h"
 
@@ -58,43 +61,74 @@ void report_api_balancer(const Ports& ports, std::vector<Result>& results) {
   if (servers && !servers->empty()) results.push_back(api_balancer_result(*servers));
 }
 
+bool is_leftover(const HealthFinding& finding) { return finding.name.starts_with("left-"); }
+
+HealthFindings findings_of_node(const Ports& ports) {
+  HealthFindings found;
+  if (const auto conflict = virtual_ip_conflict(ports.files, ports.system))
+    found.push_back(health_finding("virtual-ip-conflict", *conflict));
+  if (const auto fault = api_balancer_fault(read_only(ports)))
+    found.push_back(health_finding("api-balancer", *fault));
+  for (const auto& each : node_leftovers(ports.files, ports.system, ports.clock.now()))
+    found.push_back(health_finding(
+        each.weight == Finding::Weight::error ? "left-firewall-rule" : "left-secrets", each));
+  for (const auto& each : pending_restarts(ports.files, ports.system))
+    found.emplace_back(health_finding("restart-pending", each)).severity =
+        HealthFinding::Severity::warning;
+  return found;
+}
+
+void add_findings_of_node(HealthFindings own, const NodeServices& services, const Ports& ports,
+                          ClusterStatus& status) {
+  for (auto& each : own) each.node = status.node;
+  if (!needs_root(read_only(ports)))
+    std::ranges::move(unit_findings(services, status.node, !status.endpoint.empty(), ports.files,
+                                    ports.system, ports.clock.now()),
+                      std::back_inserter(own));
+  std::ranges::move(own, std::back_inserter(status.findings));
+}
+
 }  // namespace
 
-ClusterStatus report_status(const std::string& kubeconfig, Millis timeout, NodeRows rows,
-                            const ShowSoon& soon, Ports& ports) {
+ClusterStatus observe_status(const std::string& kubeconfig, Millis timeout, const ShowSoon& soon,
+                             const Ports& ports) {
   std::vector<std::string> unseen;
   const auto kubeconfig_file = attempt([&] {
                                  return asking_kubeconfig(kubeconfig, ports);
                                }).value.value_or(Path(paths::admin_conf));
   const auto cluster = asker(kubeconfig_file, ports, unseen);
-  StatusQuery query{read_only(ports), cluster, etcd_here(ports, unseen)};
+  StatusQuery query{read_only(ports), cluster};
+  if (!needs_root(query)) query.open_etcd = etcd_here(ports, unseen);
   query.patience = timeout;
   query.try_requests = true;
+  query.looks_ahead = true;
+  auto own = std::async(std::launch::async, [&] {
+    const auto services =
+        attempt([&] { return observe_services(ports.files, ports.system, ports.clock.now()); });
+    return std::pair(findings_of_node(ports), services.value.value_or(NodeServices()));
+  });
   auto status = look_at_cluster(query, soon);
-  status.backup_fault = backup_timer_fault(ports.files, ports.system, ports.clock.now());
   status.missing_protections = missing_protections(status, ports);
-  if (const auto conflict = virtual_ip_conflict(ports.files, ports.system))
-    status.virtual_ip_fault = conflict->what;
-  if (const auto fault = api_balancer_fault(read_only(ports))) {
-    if (fault->weight == Finding::Weight::error)
-      status.api_balancer_fault = fault->what;
-    else
-      status.warnings.push_back(fault->what);
-  }
-  std::set<std::string> leftovers;
-  for (const auto& each : node_leftovers(ports.files, ports.system, ports.clock.now())) {
-    leftovers.insert(each.name);
-    (each.weight == Finding::Weight::error ? status.request_faults : status.warnings)
-        .push_back(each.what + "; " + each.remedy);
-  }
-  for (const auto& each : pending_restarts(ports.files, ports.system))
-    status.warnings.push_back(each.what + "; " + each.remedy);
+  const auto [findings, services] = own.get();
+  add_findings_of_node(findings, services, ports, status);
   status.unseen.insert(status.unseen.begin(), unseen.begin(), unseen.end());
   if (cluster && !status.endpoint.empty() && status.nodes.empty() && !status.late.empty())
-    status.warnings.push_back(
-        fmt::format("the cluster was asked with {}; to use another: --kubeconfig FILE",
-                    kubeconfig_file.string()));
+    status.findings.push_back({HealthFinding::Severity::warning,
+                               "not-answered",
+                               "",
+                               status.node,
+                               "the cluster was asked with " + kubeconfig_file.string(),
+                               {"to use another: --kubeconfig FILE"}});
+  return status;
+}
+
+ClusterStatus report_status(const std::string& kubeconfig, Millis timeout, NodeRows rows,
+                            const ShowSoon& soon, Ports& ports) {
+  auto status = observe_status(kubeconfig, timeout, soon, ports);
   ports.report.results = cluster_status_results(status, ports.clock.now(), rows);
+  std::set<std::string> leftovers;
+  for (const auto& each : status.findings)
+    if (is_leftover(each)) leftovers.insert(each.subject);
   if (!leftovers.empty()) ports.report.results.push_back({"leftovers", leftovers, ""});
   report_virtual_ip(ports, ports.report.results);
   report_api_balancer(ports, ports.report.results);

@@ -52,7 +52,7 @@ std::optional<std::string> RepairService::missing(ActionRun& run) const {
   const auto seen = run.remote().facts().services;
   for (const auto& left : service_faults(seen))
     if (left.service == fault.service && (starts || left.kind != ServiceFault::Kind::stopped))
-      return left.unit.crashing ? left.what + "; " + left.remedy : left.what;
+      return left.unit.crashing ? left.what + "; " + left.remedy() : left.what;
   if (!starts) return std::nullopt;
   const auto unit = std::ranges::find(seen.units, fault.unit.name, &SeenUnit::name);
   if (unit == seen.units.end() || !unit->active)

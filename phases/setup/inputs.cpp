@@ -59,6 +59,19 @@ void read_password(std::optional<Credentials>& credentials, const Ports& ports) 
   credentials->password = std::make_shared<const Secret>(std::move(text));
 }
 
+void read_secret_url(SecretUrl& url, const Ports& ports) {
+  if (url.value || !url.is_given()) return;
+  const auto text = without_editors_marks(
+      url.file.empty() ? ports.environment(url.variable).value_or("")
+                       : read_up_to(kLargestPassword, kCheckFile, url.file, url.key + "File", ports));
+  const auto source = url.file.empty() ? fmt::format("the variable {} of {}Env", url.variable, url.key)
+                                       : fmt::format("the {}File {}", url.key, url.file);
+  if (!is_web_url(trim(text)))
+    throw Error(source + (text.empty() ? " is not set, or is empty" : " is not one http or https URL"),
+                "put the URL into it, and nothing else", Exit::usage);
+  url.value = std::make_shared<const Secret>(std::string(trim(text)));
+}
+
 /// Only the certificates go to the machines, also from a file that holds a key as well.
 void read_access(RegistryEndpoint& server, const Ports& ports) {
   read_password(server.credentials, ports);
@@ -90,6 +103,10 @@ void read_download_logins(MachinesFile& file, const Ports& ports) {
 
 void read_setup_inputs(MachinesFile& file, const Ports& ports) {
   read_download_logins(file, ports);
+  if (file.notify) {
+    read_secret_url(file.notify->url, ports);
+    read_secret_url(file.notify->heartbeat, ports);
+  }
   for (auto& spec : file.setup.files) {
     if (spec.source.empty()) continue;
     spec.content = std::make_shared<const Secret>(

@@ -70,6 +70,7 @@ SeenUpgrade look_before_upgrade(const Kubeconfig& cluster, const Ports& observed
   std::vector<std::string> unseen;
   StatusQuery query{read_only(observed), cluster, etcd_here(observed, unseen)};
   query.patience = kPatience;
+  query.looks_ahead = true;
   auto seen = observe_upgrade(query, observed.cri);
   seen.unseen.insert(seen.unseen.begin(), unseen.begin(), unseen.end());
   require_cluster(seen);

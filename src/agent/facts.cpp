@@ -35,6 +35,7 @@
 #include "phases/certs/recover_kubelet.h"
 #include "phases/images/skopeo.h"
 #include "phases/init/together.h"
+#include "phases/monitor/timer.h"
 #include "phases/network/bridge.h"
 #include "phases/overview/metrics.h"
 #include "phases/reconfigure/draft.h"
@@ -200,6 +201,7 @@ MachineFacts observe_machine(const Files& files, const System& system, Time now,
   if (facts.unfinished == Unfinished::upgrade_apply || facts.unfinished == Unfinished::upgrade_node)
     facts.upgrade_target = read_upgrade(files)->spec.to;
   facts.backup_timer = observe_backup_timer_files(files);
+  facts.monitor = installed_monitor(files);
   facts.owes_backup = files.look(paths::backup_due).has_value();
   facts.bridge_timer = has_bridge_timer(files);
   if (const auto init = read_journal(files);

@@ -3,6 +3,8 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <cstdlib>
 #include <span>
@@ -24,10 +26,12 @@
 #include "cli/slip.h"
 #include "cli/terminal.h"
 #include "cli/typed_words.h"
+#include "host/real_clock.h"
 #include "host/real_files.h"
 #include "machines/transport/protocol.h"
 #include "node/user_phases/declared.h"
 #include "phases/catalog/user_phase_places.h"
+#include "status/timer_results.h"
 
 namespace kcluster {
 namespace {
@@ -160,10 +164,21 @@ void write_error_file(const Error& error, std::span<char* const> argv) {
     attempt([&] { return RealFiles("/").write(path, conceal(error_file_text(error), argv), {0600}); });
 }
 
+/// If systemd has started this process for one of kcluster's timers. `error` is "" for a success.
+void note_result_for_timer(const std::string& error) {
+  if (::getppid() != 1 || ::secure_getenv("INVOCATION_ID") == nullptr) return;
+  attempt([&] {
+    RealFiles files("/");
+    if (const auto timer = timer_of_process(files); !timer.empty())
+      note_timer_result(timer, error, RealClock::time_of_day(), files);
+  });
+}
+
 int fail(const Error& error, std::span<char* const> argv, CommandLog& log) {
   log.failed(error);
   print_text(conceal(render(error), argv), stderr);
   write_error_file(error, argv);
+  if (error.exit != Exit::interrupted) note_result_for_timer(conceal(error.what(), argv));
   return static_cast<int>(called_as_kubeadm() ? Exit::failed : error.exit);
 }
 
@@ -248,6 +263,7 @@ int run_app(int argc, char** argv) {
     session.run();
     clear_live_line();
     log->succeeded();
+    note_result_for_timer("");
     return static_cast<int>(Exit::ok);
   } catch (const Error& error) {
     return fail(error, typed, *log);

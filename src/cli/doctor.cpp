@@ -4,6 +4,8 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <future>
+
 #include "base/attempt.h"
 #include "cli/command_log.h"
 #include "cli/local_runner.h"
@@ -17,8 +19,10 @@
 #include "observe/user_kubeconfig.h"
 #include "phases/images/own_images.h"
 #include "phases/overview/report/doctor.h"
+#include "phases/overview/status.h"
 #include "phases/overview/support_bundle.h"
 #include "phases/repair/compare.h"
+#include "status/findings/all.h"
 #include "workflow/healthy_record.h"
 #include "workflow/history.h"
 
@@ -66,9 +70,15 @@ void run_doctor(const Globals& globals, const DoctorOptions& options) {
   LocalRunner runner(globals);
   Ports& ports = runner.ports();
   if (!options.bundle.empty()) output_path(options.bundle, support_bundle_output(), ports.files);
+  auto status = std::async(std::launch::async, [&observed = runner.observed()] {
+    // The user's own kubeconfig may be for another cluster.
+    const auto* own = observed.files.look(paths::admin_conf) ? paths::admin_conf : paths::kubelet_conf;
+    return observe_status(own, read_only(observed).patience, {}, observed);
+  });
   auto seen = examine_and_compare(ports);
   // Its own record is no change of the node, so the runner is not told of it.
   if (auto own = runner.ports_for_tools(); globals.rootfs == "/") record_if_healthy(seen, own);
+  seen.findings = all_findings(status.get(), seen.now);
   examine_user(ports, seen);
   examine_bundled_images(ports, seen);
   auto report = doctor_report(seen);

@@ -14,8 +14,13 @@
 #include "cli/terminal.h"
 #include "cli/watch.h"
 #include "host/real_files.h"
+#include "kubernetes/paths.h"
 #include "node/reach.h"
+#include "node/read_configuration.h"
 #include "node/timer_unit.h"
+#include "phases/monitor/notify.h"
+#include "phases/monitor/round.h"
+#include "phases/monitor/timer.h"
 #include "phases/overview/metrics.h"
 #include "phases/overview/report/cluster_status.h"
 #include "phases/overview/status.h"
@@ -70,7 +75,51 @@ struct StatusOptions {
   bool exit_code = false, watch = false, all = false;
   std::string textfile;
   bool install_timer = false, remove_timer = false;
+  bool monitor = false, test_message = false;
+  std::string monitor_settings;
 };
+
+/// Its own notes are no change of the node, so the runner is not told of them.
+void monitor_once(const StatusOptions& options, LocalRunner& runner) {
+  auto ports = runner.ports_for_tools();
+  run_monitor_round(observe_status(paths::admin_conf, parse_timeout(options.timeout), {}, ports),
+                    ports);
+}
+
+void run_monitor(const Globals& globals, const StatusOptions& options) {
+  LocalRunner runner(globals);
+  auto& ports = runner.ports();
+  const bool changes_timer = options.install_timer || options.remove_timer;
+  if (runner.dry_run() && !changes_timer)
+    throw Error("--dry-run is only for the timer's flags", "to see the findings: kcluster status",
+                Exit::usage);
+  if (!changes_timer && !options.test_message) return monitor_once(options, runner);
+  if (options.remove_timer) {
+    remove_monitor_timer(ports);
+  } else {
+    const auto& given = options.monitor_settings;
+    const auto settings = given.empty() ? stored_monitor_settings(ports.files)
+                                        : parse_monitor_settings(read_configuration(given, ports.files));
+    if (auto real = runner.ports_for_tools(); options.test_message && !runner.dry_run())
+      send_test_message(settings, real);
+    if (options.install_timer) install_monitor_timer(settings, ports);
+  }
+  print_outcome(ports.report, would_change(runner), globals.output);
+}
+
+void add_monitor_flags(CLI::App& command, StatusOptions& options) {
+  auto* monitor = command.add_flag(
+      "--monitor", options.monitor,
+      "do one round of the monitor: send the news, note sizes, defragment etcd if it is due; with "
+      "the timer's flags: change the monitor's timer");
+  monitor->excludes("--watch", "--exit-code", "--textfile", "--kubeconfig", "--all");
+  command.add_flag("--test-message", options.test_message, "send a test message instead")
+      ->needs(monitor)
+      ->excludes("--remove-timer");
+  command.add_option("--monitor-settings", options.monitor_settings, "for apply")
+      ->needs(monitor, "--install-timer")
+      ->group("");
+}
 
 void change_metrics_timer(const Globals& globals, const StatusOptions& options) {
   LocalRunner runner(globals);
@@ -153,12 +202,14 @@ void add_status(CLI::App& command, Session& session) {
   command.add_flag("-w,--watch", options->watch, "keep the view up to date until Ctrl-C")
       ->excludes("--exit-code");
   add_metrics_flags(command, *options);
+  add_monitor_flags(command, *options);
   const auto machines = add_machines_file(command, {"--watch", "--exit-code"});
   command
       .add_option("-o,--output", session.globals.output, "text (default), json, yaml or prometheus")
       ->check(CLI::IsMember({"text", "json", "yaml", "prometheus"}));
   runs(command, session, [&globals = session.globals, options, machines] {
     const bool metrics = globals.output == "prometheus";
+    if (options->monitor) return run_monitor(globals, *options);
     if (options->install_timer || options->remove_timer)
       return change_metrics_timer(globals, *options);
     if (metrics ? options->watch || !machines->file.empty() : !options->textfile.empty())

@@ -77,6 +77,7 @@ class Decoder : MachinesReader {
     backups();
     decode_downloads(yaml_, file_, faults_);
     decode_addons(yaml_, file_, faults_);
+    decode_monitor(yaml_, file_, faults_);
     take::boolean(yaml_.root, "drainForPatches", file_.drains_for_patches);
     take::boolean(yaml_.root, "renewCertificates", file_.renews_certificates);
     take::boolean(yaml_.root, "encryptSecrets", file_.encrypts_secrets);

@@ -54,6 +54,23 @@ struct BackupSchedule {
   bool encrypts() const { return !key_file.empty() || !public_key.empty(); }
 };
 
+/// A URL that is a secret: in the Machines file, in a file, or in a variable. At most one is set.
+struct SecretUrl {
+  std::string key;  ///< for messages: "notify.url"
+  std::string file = {}, variable = {};
+  std::shared_ptr<const Secret> value = {};  ///< of the other two, read later
+
+  bool is_given() const { return value || !file.empty() || !variable.empty(); }
+};
+
+/// The key `notify`.
+struct NotifySettings {
+  SecretUrl url{"notify.url"}, heartbeat{"notify.heartbeat"};
+  std::string format = {};  ///< "": by the URL's host
+  std::string command = {};
+  std::chrono::seconds delay = std::chrono::minutes(5);
+};
+
 /// The key `bundle`.
 struct BundleSettings {
   std::string public_key;            ///< path; "": the signature is not checked
@@ -94,6 +111,8 @@ struct MachinesFile {
   /// nullopt: a new cluster gets them, and another one stays as it is.
   std::optional<bool> enables_backups, encrypts_secrets;
   std::optional<bool> renews_certificates;  ///< nullopt: the timer stays as it is
+  std::optional<bool> monitors;  ///< nullopt: a new cluster gets the timer, and `notify` needs it
+  std::optional<NotifySettings> notify;
   bool drains_for_patches = true;
   bool is_hardened = false;
   MachineSetup setup;
@@ -136,6 +155,9 @@ bool has_machines(std::string_view text, std::string_view source);
 /// Paths in it become relative to the directory of `source`. Throws one Error (exit usage) with
 /// all faults, each with key path and line.
 MachinesFile load_machines(std::string_view text, const std::string& source);
+
+/// Whether it is an http or https URL with a host, and without blanks.
+bool is_web_url(std::string_view url);
 
 /// Whether it is safe as a user or host for ssh, which passes both to the shell of a ProxyCommand.
 bool is_ssh_name(std::string_view name);

@@ -38,6 +38,8 @@ void decode_downloads(const YamlDocument& yaml, MachinesFile& file, Faults& faul
 void decode_node_files(const YamlDocument& yaml, MachinesFile& file, Faults& faults);
 /// `packages`, `sysctls` and `kernelModules`, once kubeadm's documents are known.
 void decode_system(const YamlDocument& yaml, MachinesFile& file, Faults& faults);
+/// `monitor` and `notify`.
+void decode_monitor(const YamlDocument& yaml, MachinesFile& file, Faults& faults);
 void decode_addons(const YamlDocument& yaml, MachinesFile& file, Faults& faults);
 
 }  // namespace kcluster

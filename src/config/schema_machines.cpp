@@ -72,6 +72,17 @@ constexpr Field kBackup[] = {
     {"encrypt", boolean, {}, "false allows unencrypted uploads"},
     {"drill", boolean, {}, "test each new backup by restoring it into a temporary etcd"},
 };
+constexpr Field kNotify[] = {
+    {"url", text, {}, "URL that gets each message, such as a Slack webhook or an ntfy topic"},
+    {"urlFile", text, {}, "file that contains that URL, which is a secret"},
+    {"urlEnv", text, {}, "environment variable that contains it"},
+    {"format", text, {}, "`slack`, `ntfy` or `json`; default: by the URL's host, else `json`"},
+    {"command", text, {}, "shell command that gets each message as input, on a control plane"},
+    {"heartbeat", text, {}, "URL that is requested every minute while the cluster's API works"},
+    {"heartbeatFile", text, {}, "file that contains that URL"},
+    {"heartbeatEnv", text, {}, "environment variable that contains it"},
+    {"delay", text, {}, "how long a finding must last, or be gone, before a message; default: 5m"},
+};
 constexpr Field kCredentials[] = {
     {"username", text, {}, "login name"},
     {"passwordFile", text, {}, "file that contains the password"},
@@ -262,6 +273,12 @@ constexpr Field kMachinesFile[] = {
      {},
      "whether a daily timer on each control plane renews the certificates that expire within 30 "
      "days; default: leave the timer as it is"},
+    {"monitor",
+     boolean,
+     {},
+     "whether a timer on each control plane tracks how disks and etcd grow, and defragments etcd; "
+     "default: true for a new cluster and with `notify`, else as it is"},
+    {"notify", object, kNotify, "where messages go when a finding appears or is gone"},
     {"profile", text, {}, "`hardened` applies the same settings as `init --profile hardened`"},
     {"packages", texts, {}, "further apt packages for every machine, such as nfs-common"},
     {"sysctls", text_map, {}, "kernel settings for every machine, now and at every boot"},

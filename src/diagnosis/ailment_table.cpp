@@ -6,6 +6,12 @@ namespace {
 
 constexpr auto kRisk = AilmentRow::Weight::risk;
 
+AilmentRow findings(std::string_view name, std::string_view summary,
+                    AilmentRow::Weight weight = AilmentRow::Weight::cause,
+                    std::vector<std::string_view> explains = {}) {
+  return {name, summary, nullptr, std::move(explains), weight, true};
+}
+
 // Roots first: an edit, the machine, its runtime and kubelet, what the kubelet starts,
 // certificates, etcd, the API, and what the cluster says of the node. Rows without a test are told
 // by lines (known_causes.cpp).
@@ -15,7 +21,7 @@ const AilmentRow kAilments[] = {
      "a disk is full",
      prove_disk_full,
      {"no-space", "runtime-down", "image-missing", "etcd-data", "kubelet-down", "etcd-down",
-      "etcd-no-space", "api-down", "pressure", "backup-failing"}},
+      "etcd-no-space", "api-down", "pressure", "backup-failing", "disk-filling"}},
     {"no-inodes",
      "a file system has no free inodes",
      prove_inodes,
@@ -25,6 +31,7 @@ const AilmentRow kAilments[] = {
      "",
      nullptr,
      {"container-create", "etcd-data", "kubelet-down", "etcd-down", "api-down", "pressure"}},
+    findings("disk-filling", "a disk is filling up", kRisk),
     {"clock",
      "the clock is wrong",
      prove_clock,
@@ -306,12 +313,16 @@ const AilmentRow kAilments[] = {
      "a serving certificate lacks a SAN",
      prove_missing_names,
      {"certificate", "api-down", "etcd-unreachable", "not-ready", "managers"}},
-    {"expires-soon", "a certificate expires soon", prove_expires_soon, {}, kRisk},
+    findings("ca-expires-soon", "a CA certificate expires within half a year", kRisk),
+    findings("expires-soon", "a certificate expires soon", kRisk),
+    findings("kubelet-not-rotating", "the kubelet has not renewed its certificate", kRisk),
 
     {"etcd-no-space",
      "etcd's database is full",
      prove_no_space_alarm,
-     {"etcd-down", "api-down", "api-unready", "managers", "not-ready", "dns", "pods"}},
+     {"etcd-down", "api-down", "api-unready", "managers", "not-ready", "dns", "pods", "etcd-quota"}},
+    findings("etcd-quota", "etcd's database is close to its quota", kRisk),
+    findings("etcd-fragmented", "most of etcd's database is unused", kRisk),
     {"etcd-corrupt",
      "an etcd member's data differs from the others'",
      prove_corrupt_alarm,
@@ -387,6 +398,8 @@ const AilmentRow kAilments[] = {
      {"object-missing", "managers", "not-scheduled", "proxy", "dns", "pods", "kubelet-access"}},
     {"object-missing", "an object that init created is missing", prove_missing_objects},
     {"api-unready", "the API server is not ready", prove_api_unready, {"managers"}},
+    findings("webhook-certificate", "the certificate of a webhook or aggregated API is not valid",
+             AilmentRow::Weight::cause, {"webhook", "aggregated-api", "unregistered", "pods"}),
     {"webhook", "an admission webhook fails requests", prove_webhooks, {"unregistered", "pods"}},
     {"suspended-webhooks", "a restore has left webhooks suspended", prove_suspended_webhooks},
     {"held-workloads", "a rehearsal holds the workloads", prove_held_workloads, {}, kRisk},
@@ -400,10 +413,9 @@ const AilmentRow kAilments[] = {
      "this node is not registered in the cluster",
      prove_unregistered,
      {"not-ready"}},
-    {"pressure",
-     "the node is under resource pressure",
-     prove_pressure,
-     {"not-ready", "dns", "pods"}},
+    findings("pressure", "a node is under resource pressure", AilmentRow::Weight::cause,
+             {"not-ready", "dns", "pods"}),
+    findings("version-skew", "a kubelet's version does not fit the control plane"),
     {"not-ready", "the node is not ready", prove_not_ready, {"dns", "proxy", "pods"}},
     {"pod-sandbox", "no pod starts on a node", prove_pod_sandbox, {"proxy", "dns", "pods"}},
     {"not-scheduled", "the scheduler does not place pods", prove_unscheduled_pods, {"dns", "pods"}},
@@ -425,10 +437,21 @@ const AilmentRow kAilments[] = {
     {"kubelet-access", "the API server cannot reach a kubelet", prove_kubelet_access},
     {"aggregated-api", "an aggregated API is not available", prove_unavailable_apis},
     {"policies-ignored", "NetworkPolicies are not enforced", prove_unenforced_policies, {}, kRisk},
+    findings("volume-lost", "a volume was on a node that is gone", AilmentRow::Weight::cause,
+             {"pods-pending"}),
+    findings("no-pods", "a workload cannot get a pod", AilmentRow::Weight::cause, {"pods-pending"}),
     {"pods-pending", "a pod does not start", prove_pending_pods, {}, kRisk},
-    {"user-kubeconfig", "kubectl does not work for you", prove_user_kubeconfig},
+    {"user-kubeconfig", "kubectl does not work for you", prove_user_kubeconfig, {"kubeconfig-expires"}},
+    findings("kubeconfig-expires", "a copy of admin.conf expires", kRisk),
     {"no-user-kubeconfig", "kubectl is not set up for you", prove_no_user_kubeconfig, {}, kRisk},
-    {"backup-failing", "scheduled backups are failing", prove_backup_failing},
+    findings("backup-failing", "scheduled backups are failing"),
+    findings("timer-failing", "a timer of kcluster's fails"),
+    findings("restart-pending", "a service still runs a program that was updated", kRisk),
+    findings("machine-behind", "a machine has missed changes", kRisk),
+    findings("addon-deferred", "an upgrade has left an add-on at its old version", kRisk),
+    findings("dns-on-one-node", "all pods of CoreDNS run on one node", kRisk),
+    findings("tunnel-offload", "the tunnel runs without checksum offload", kRisk),
+    findings("deleted-volumes", "deleted volumes are removed early or late", kRisk),
 };
 
 }  // namespace

@@ -26,6 +26,7 @@ constexpr Implied kImplied[] = {
     {"managers", "starting"},
     // Whatever stops pods also leaves some without a sandbox or a node.
     {"pods", "pod-sandbox"},
+    {"pods", "no-pods"},
     {"not-ready", "pod-sandbox"},
     {"managers", "not-scheduled"},
     // Its clients may show that the API server is down while it still passes its own health check.
@@ -102,6 +103,35 @@ void fit_to_offline_node(std::string_view name, Proof& proof) {
     proof.remedy += "; without a time server, set the clock with `date -s 'YYYY-MM-DD hh:mm:ss'`";
 }
 
+std::vector<Ailment> ailments_of_findings(const AilmentRow& row, const Examination& seen) {
+  std::vector<Ailment> found;
+  for (const auto& each : seen.findings) {
+    if (each.name != row.name) continue;
+    const bool does_harm = each.is_problem() && each.due.value_or(seen.now) <= seen.now;
+    const auto place = each.node.empty() ? "the cluster" : each.node;
+    const auto remedy = remedy_text(each.remedy, seen.node);
+    found.push_back({each.name,
+                     summary_of(row),
+                     does_harm ? row.weight : AilmentRow::Weight::risk,
+                     {.subject = each.subject.empty() ? place : each.subject,
+                      .what = mask_text(placed_text(each, seen.node)),
+                      .remedy = remedy,
+                      .fix = each.remedy},
+                     {}});
+  }
+  return found;
+}
+
+std::vector<Ailment> ailments_of(const AilmentRow& row, const Examination& seen) {
+  if (row.shows_findings) return ailments_of_findings(row, seen);
+  auto proof = row.test ? row.test(seen) : shown_in_lines(row.name, seen);
+  if (!proof) return {};
+  for (auto& line : proof->shown_by) line = mask_text(line);
+  if (seen.runtime.has_bundled_images) fit_to_offline_node(row.name, *proof);
+  proof->remedy = fitted_remedy(proof->remedy, seen);
+  return {{std::string(row.name), summary_of(row), row.weight, std::move(*proof), {}}};
+}
+
 }  // namespace
 
 std::string summary_of(const AilmentRow& row) {
@@ -120,17 +150,14 @@ std::optional<Proof> shown_in_lines(std::string_view name, const Examination& se
 
 std::vector<Ailment> find_ailments(const Examination& seen, std::span<const AilmentRow> rows) {
   std::vector<Ailment> found;
-  for (const auto& row : rows) {
-    auto proof = row.test ? row.test(seen) : shown_in_lines(row.name, seen);
-    if (!proof) continue;
-    for (auto& line : proof->shown_by) line = mask_text(line);
-    if (seen.runtime.has_bundled_images) fit_to_offline_node(row.name, *proof);
-    proof->remedy = fitted_remedy(proof->remedy, seen);
-    Ailment ailment{std::string(row.name), summary_of(row), row.weight, std::move(*proof), {}};
-    for (const auto& before : found)
-      if (explains(before, row.name)) ailment.follows_from.push_back(before.name);
-    found.push_back(std::move(ailment));
-  }
+  for (const auto& row : rows)
+    for (auto& ailment : ailments_of(row, seen)) {
+      for (const auto& before : found)
+        if (before.weight == AilmentRow::Weight::cause && explains(before, row.name))
+          ailment.follows_from.push_back(before.name);
+      if (ailment.root() || ailment.weight == AilmentRow::Weight::cause)
+        found.push_back(std::move(ailment));
+    }
   return found;
 }
 

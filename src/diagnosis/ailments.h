@@ -17,6 +17,7 @@ struct Proof {
   std::string remedy;                 ///< commands to paste stand in backquotes
   /// Rows further down that follow from it in this case, beside those that its row always explains.
   std::vector<std::string_view> also_explains = {};
+  std::optional<Remedy> fix = {};  ///< the remedy for those who are not on this node
 };
 
 /// A row of the table: a way in which a node or its cluster is known to fail.
@@ -28,6 +29,8 @@ struct AilmentRow {
   std::optional<Proof> (*test)(const Examination&) = nullptr;
   std::vector<std::string_view> explains = {};  ///< rows further down that follow from it
   Weight weight = Weight::cause;
+  /// Each finding of its name is an ailment. One that is only a warning, or not due yet, is a risk.
+  bool shows_findings = false;
 };
 
 /// Roots first: no row explains one above it.

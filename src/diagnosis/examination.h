@@ -9,6 +9,7 @@
 #include "base/finding.h"
 #include "diagnosis/changed_file.h"
 #include "diagnosis/evidence.h"
+#include "diagnosis/health_finding.h"
 #include "etcd/health.h"
 #include "host/clock.h"
 #include "host/files.h"
@@ -129,7 +130,6 @@ struct Examination {
     bool registered = true;  ///< as far as it was seen
     bool ready = true;
     std::string why;
-    std::set<std::string> pressures;  ///< "DiskPressure" …
     std::vector<std::string> addresses;
     std::string kubelet_version;
   };
@@ -195,7 +195,7 @@ struct Examination {
   std::vector<Component> late;  ///< did not answer in time, which says nothing about their health
   EtcdSide etcd;
   Api api;
-  std::string backup_fault = {};    ///< why scheduled backups fail (status/backup_timer.h)
+  HealthFindings findings = {};  ///< of `status`; the command doctor fills this in
   std::optional<Finding> virtual_ip_conflict = {}, foreign_virtual_ip = {};
   std::optional<Finding> api_balancer_fault = {};
   NodeServices services = {};

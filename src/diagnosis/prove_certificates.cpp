@@ -9,8 +9,6 @@ namespace {
 
 using Certificate = Examination::Certificate;
 
-constexpr std::chrono::days kSoon{7};
-
 std::string day(Time time) {
   const auto days = std::chrono::floor<std::chrono::days>(time);
   const std::chrono::year_month_day date(days);
@@ -86,30 +84,30 @@ MaybeProof prove_authority_expired(const Examination& seen) {
 }
 
 MaybeProof prove_certificate_expired(const Examination& seen) {
-  return all_with(seen, "it has expired, so it is no longer trusted",
-                  "`kcluster certs renew all` (it needs no API server)",
-                  [&](const Certificate& each) {
-                    const bool other = each.is_authority || each.kubelets;
-                    return other ? std::string() : expiry(each, seen.now);
-                  });
+  auto proof = all_with(seen, "it has expired, so it is no longer trusted",
+                        "`kcluster certs renew all` (it needs no API server)",
+                        [&](const Certificate& each) {
+                          const bool other = each.is_authority || each.kubelets;
+                          return other ? std::string() : expiry(each, seen.now);
+                        });
+  if (!proof) return proof;
+  proof->fix = {.with_file = "certs renew all"};
+  if (!prove_kubelet_expired(seen)) return proof;
+  proof->remedy = "`kcluster certs recover`; it also prints the command for each other node";
+  proof->fix = {.with_file = "certs recover"};
+  proof->also_explains = {"kubelet-expired"};
+  return proof;
 }
 
 MaybeProof prove_kubelet_expired(const Examination& seen) {
-  return all_with(
+  auto proof = all_with(
       seen, "the kubelet can no longer authenticate, nor renew the certificate by itself",
       "`kcluster certs recover` on a control plane; it also prints the command for each worker",
       [&](const Certificate& each) {
         return each.kubelets ? expiry(each, seen.now) : std::string();
       });
-}
-
-MaybeProof prove_expires_soon(const Examination& seen) {
-  return all_with(seen, "it expires within a week", "`kcluster certs renew all --within-days 30`",
-                  [&](const Certificate& each) {
-                    const bool soon = each.ends && !each.kubelets && !expired(each, seen.now) &&
-                                      *each.ends - seen.now < kSoon;
-                    return soon ? "expires on " + day(*each.ends) : std::string();
-                  });
+  if (proof) proof->fix = {.with_file = "certs recover"};
+  return proof;
 }
 
 MaybeProof prove_not_yet_valid(const Examination& seen) {

@@ -219,17 +219,6 @@ MaybeProof prove_unregistered(const Examination& seen) {
       "50` (name, --register-node, RBAC, webhooks)"};
 }
 
-MaybeProof prove_pressure(const Examination& seen) {
-  const auto& pressures = seen.api.node.pressures;
-  if (pressures.empty()) return std::nullopt;
-  const std::vector<std::string> all(pressures.begin(), pressures.end());
-  return Proof{seen.node,
-               "the kubelet reports " + join(all, ", ") + " and evicts pods",
-               {},
-               "free some resources (`df -h; df -i; free -m; ps -e | wc -l`), or set evictionHard "
-               "in the KubeletConfiguration; the kubelet accepts pods again after five minutes"};
-}
-
 // Without a pod network that is all that the kubelet means, and it is told already.
 MaybeProof prove_not_ready(const Examination& seen) {
   if (seen.api.node.ready) return std::nullopt;

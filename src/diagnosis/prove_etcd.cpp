@@ -86,16 +86,6 @@ MaybeProof prove_emptied(const Examination& seen) {
                "restore a backup from before that: `kcluster etcd restore FILE`"};
 }
 
-MaybeProof prove_backup_failing(const Examination& seen) {
-  if (seen.backup_fault.empty()) return std::nullopt;
-  return Proof{
-      "kcluster-etcd-backup.timer",
-      "its backups cannot be relied on",
-      {seen.backup_fault},
-      "see why: `journalctl -u kcluster-etcd-backup -n 20`; once that is corrected, take a "
-      "backup: `systemctl start kcluster-etcd-backup`"};
-}
-
 MaybeProof prove_no_member(const Examination& seen) {
   if (!own_etcd(seen) || !seen.etcd.health || seen.etcd.own_name.empty()) return std::nullopt;
   std::vector<std::string> names;

@@ -26,7 +26,7 @@ MaybeProof proof_of_services(const Examination& seen, Predicate counts) {
     if (proof)
       proof->shown_by.push_back("also: " + fault.what);
     else
-      proof = {fault.unit.name, fault.what, {}, fault.remedy};
+      proof = {fault.unit.name, fault.what, {}, fault.remedy()};
     // That service writes the CNI configuration again as soon as it runs.
     if (fault.service->kind == Service::Kind::pod_network && !fault.unit.active)
       proof->also_explains = {"cni-unconfigured"};

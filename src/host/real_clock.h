@@ -11,7 +11,8 @@ class RealClock : public Clock {
   explicit RealClock(const Interrupt& interrupt, Tell tell = {})
       : interrupt_(interrupt), tell_(std::move(tell)) {}
 
-  Time now() const override { return std::chrono::system_clock::now(); }
+  static Time time_of_day() { return std::chrono::system_clock::now(); }
+  Time now() const override { return time_of_day(); }
   void await(const std::string& what, Millis limit, const Missing& missing) const override;
 
  private:

@@ -41,6 +41,8 @@ struct Endpoint {
   /// The part of `timeout` for the name lookup, a proxy's tunnel and the handshakes. Unset: 5 s in
   /// the cluster, where another machine may respond instead; 30 s for the internet or a proxy.
   std::optional<std::chrono::milliseconds> connect_timeout = {};
+  /// No request is sent. The response has the status 200, and the server's certificates as PEM.
+  bool only_handshake = false;
 
   bool operator==(const Endpoint&) const = default;  ///< secrets by their address
 };

@@ -99,6 +99,18 @@ int on_progress(void* user, curl_off_t, curl_off_t, curl_off_t, curl_off_t) {
   return transfer.streaming && !transfer.pass_on({}) ? 1 : 0;
 }
 
+std::string served_certificates(CURL* easy) {
+  constexpr std::string_view kField = "Cert:";
+  curl_certinfo* chain = nullptr;
+  libcurl().easy_getinfo(easy, CURLINFO_CERTINFO, &chain);
+  std::string pem;
+  for (int at = 0; chain != nullptr && at < chain->num_of_certs; ++at)
+    for (const auto* field = chain->certinfo[at]; field != nullptr; field = field->next)
+      if (const std::string_view text = field->data; text.starts_with(kField))
+        pem += text.substr(kField.size());
+  return pem;
+}
+
 class CurlHttp : public Http {
  public:
   CurlHttp(const Endpoint& endpoint, std::stop_token stop)
@@ -129,6 +141,7 @@ class CurlHttp : public Http {
     const CURLcode code = libcurl().easy_perform(easy.get());
     if (transfer.thrown) std::rethrow_exception(transfer.thrown);
     if (code != CURLE_OK) fail(easy.get(), code, transfer);
+    if (endpoint_.only_handshake) return {200, served_certificates(easy.get()), {}};
     long status = 0;
     libcurl().easy_getinfo(easy.get(), CURLINFO_RESPONSE_CODE, &status);
     transfer.response.status = static_cast<int>(status);
@@ -192,6 +205,9 @@ class CurlHttp : public Http {
     set_callbacks(easy, transfer);
     curl_options::set_peer(easy, endpoint_);
     if (connect_to_) set(easy, CURLOPT_CONNECT_TO, connect_to_.get());
+    if (!endpoint_.only_handshake) return;
+    set(easy, CURLOPT_CONNECT_ONLY, 1L);
+    set(easy, CURLOPT_CERTINFO, 1L);
   }
 
   static void set_callbacks(CURL* easy, Transfer& transfer) {

@@ -124,6 +124,28 @@ void refresh_copies(Json& document, const Kubeconfig& admin) {
   }
 }
 
+std::vector<std::string> refreshed_certificates(Json document, const std::string& ca,
+                                                const std::string& file) {
+  std::vector<std::string> found;
+  for (const auto& context : Json(list_in(document, "/contexts"))) {
+    const auto* cluster = find_entry(document["clusters"], string_in(context, "/context/cluster"));
+    const auto* user = find_entry(document["users"], string_in(context, "/context/user"));
+    if (cluster == nullptr || user == nullptr) continue;
+    const auto& mark = value_in(*cluster, "/cluster/extensions/0");
+    const auto trusted = unbase64(string_in(*cluster, "/cluster/certificate-authority-data"));
+    const bool is_saved = string_in(mark, "/name") == kMarkName &&
+                          string_in(*user, "/name") == string_in(*cluster, "/name") &&
+                          !string_in(mark, "/extension/uid").starts_with("rehearsal-");
+    const bool is_this_cluster = ca.empty() ? string_in(mark, "/extension/file") == file
+                                            : share_a_certificate(trusted.value_or(""), ca);
+    const auto pem = unbase64(string_in(*user, "/user/client-certificate-data")).value_or("");
+    if (is_this_cluster && !pem.empty() &&
+        (is_saved || string_in(*user, "/name") == "kubernetes-admin"))
+      found.push_back(pem);
+  }
+  return found;
+}
+
 Json read_user_kubeconfig(const Path& path, const Files& files) {
   const auto documents = read_yaml(files.read(path).value_or(""), path.string());
   if (documents.empty()) return {{"apiVersion", "v1"}, {"kind", "Config"}};

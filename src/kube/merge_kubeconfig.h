@@ -38,4 +38,9 @@ void merge_control_plane_contexts(Json& document, const std::string& name,
 /// make. Their cluster has the same server and one of its CAs.
 void refresh_copies(Json& document, const Kubeconfig& admin);
 
+/// The client certificates, as PEM, that `apply` would replace: of the entries that were added from
+/// that Machines file, and of the administrator's entries that trust that CA.
+std::vector<std::string> refreshed_certificates(Json document, const std::string& ca,
+                                                const std::string& file);
+
 }  // namespace kcluster

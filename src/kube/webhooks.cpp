@@ -7,6 +7,7 @@
 
 #include "base/attempt.h"
 #include "base/json_in.h"
+#include "base/shell.h"
 #include "base/text.h"
 #include "kubernetes/names.h"
 
@@ -132,15 +133,33 @@ void each_webhook(const Client& api, const Look& look) {
   }
 }
 
-/// The webhook that the API server blames when it is asked about a new ConfigMap in kube-system,
-/// unless that is among the `known` ones.
-std::optional<BlockingWebhook> blamed_in_dry_run(Client& api,
+Json trial_config_map() {
+  return {{"apiVersion", "v1"},
+          {"kind", "ConfigMap"},
+          {"metadata", {{"name", "kcluster-dry-run"}, {"namespace", names::kube_system}}}};
+}
+
+/// It meets the restricted Pod Security Standard, which is checked before the webhooks.
+Json trial_pod() {
+  const Json context{{"allowPrivilegeEscalation", false},
+                     {"capabilities", {{"drop", {"ALL"}}}},
+                     {"runAsNonRoot", true},
+                     {"seccompProfile", {{"type", "RuntimeDefault"}}}};
+  const Json container{{"name", "trial"}, {"image", "trial"}, {"securityContext", context}};
+  return {{"apiVersion", "v1"},
+          {"kind", "Pod"},
+          {"metadata", {{"name", "kcluster-dry-run"}, {"namespace", "default"}}},
+          {"spec", {{"containers", Json::array({container})}}}};
+}
+
+/// The webhook that the API server blames when it is asked about that new object, unless that is
+/// among the `known` ones.
+std::optional<BlockingWebhook> blamed_in_dry_run(const Json& object, Client& api,
                                                  const std::vector<BlockingWebhook>& known) {
-  const Json probe{{"apiVersion", "v1"},
-                   {"kind", "ConfigMap"},
-                   {"metadata", {{"name", "kcluster-dry-run"}, {"namespace", names::kube_system}}}};
-  const auto answer = attempt(
-      [&] { return api.post("/api/v1/namespaces/kube-system/configmaps?dryRun=All", probe); });
+  const auto path = fmt::format("/api/v1/namespaces/{}/{}s?dryRun=All",
+                                string_in(object, "/metadata/namespace"),
+                                lower(string_in(object, "/kind")));
+  const auto answer = attempt([&] { return api.post(path, object); });
   if (!answer || answer->ok()) return std::nullopt;
   const auto blamed = find_blamed_webhook(api, *answer);
   const auto same = [&](const auto& each) {
@@ -169,11 +188,13 @@ std::string BlockingWebhook::remedy() const {
         "`kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations -o yaml | grep "
         "-B40 {}` shows its configuration; restore its Service, or delete the configuration",
         name);
-  const auto resource = lower(kind);
-  return fmt::format(
-      "restore the pods of {0}; until then, save and delete the configuration: `kubectl get {1} "
-      "{2} -o yaml > {2}.yaml && kubectl delete {1} {2}`",
-      service.empty() ? "its Service" : service, resource, name);
+  return fmt::format("restore the pods of {}; until then, save and delete the configuration: `{}`",
+                     service.empty() ? "its Service" : service, removal());
+}
+
+std::string BlockingWebhook::removal() const {
+  return fmt::format("kubectl get {0} {1} -o yaml > {2} && kubectl delete {0} {1}", lower(kind),
+                     shell_word(name), shell_word(name + ".yaml"));
 }
 
 std::string blamed_webhook(const std::string& message) {
@@ -227,7 +248,7 @@ std::vector<BlockingWebhook> dead_webhooks(const Client& api) {
 
 std::vector<BlockingWebhook> blocking_webhooks(Client& api) {
   auto all = dead_webhooks(api);
-  if (const auto blamed = blamed_in_dry_run(api, all)) all.push_back(*blamed);
+  if (const auto blamed = blamed_in_dry_run(trial_config_map(), api, all)) all.push_back(*blamed);
   return all;
 }
 
@@ -248,8 +269,10 @@ std::vector<BlockingWebhook> unreachable_webhooks(const Client& api, const Http&
 
 std::vector<BlockingWebhook> failing_webhooks(Client& api, const Http& quick) {
   auto all = unreachable_webhooks(api, quick);
-  const auto blamed = blamed_in_dry_run(api, all);
-  if (blamed && blamed->why.find(kFailedCall) != std::string::npos) all.push_back(*blamed);
+  for (const auto& object : {trial_config_map(), trial_pod()}) {
+    const auto blamed = blamed_in_dry_run(object, api, all);
+    if (blamed && blamed->why.find(kFailedCall) != std::string::npos) all.push_back(*blamed);
+  }
   return all;
 }
 

@@ -19,6 +19,7 @@ struct BlockingWebhook {
   std::string what() const;    ///< one sentence without a full stop
   std::string origin() const;  ///< "; the webhook is …", after a message that blames it; may be ""
   std::string remedy() const;  ///< commands to paste stand in backquotes
+  std::string removal() const;  ///< the command that saves and deletes its configuration
 };
 
 /// The name of the webhook that the API server's message blames ("failed calling webhook …",
@@ -44,8 +45,8 @@ std::vector<BlockingWebhook> blocking_webhooks(Client& api);
 /// ignored.
 std::vector<BlockingWebhook> unreachable_webhooks(const Client& api, const Http& quick);
 
-/// The same, and one that the API server fails to call in a dry run. One that denies it has
-/// responded.
+/// The same, and one that the API server fails to call in a dry run, of a ConfigMap in kube-system
+/// or of a pod in the namespace default. One that denies it has responded.
 std::vector<BlockingWebhook> failing_webhooks(Client& api, const Http& quick);
 
 /// Those that are not behind a Service, which the API server's proxy cannot try; `why` is empty.

@@ -66,6 +66,10 @@ inline constexpr const char* last_backup = "/var/lib/kcluster/last-backup.json";
 inline constexpr const char* own_backups = "/var/lib/kcluster/backups";
 /// While it exists, no earlier backup stands in for the timer's next one.
 inline constexpr const char* backup_due = "/var/lib/kcluster/backup-due";
+/// A note for each timer whose last run has failed (status/timer_results.h).
+inline constexpr const char* timer_failures = "/var/lib/kcluster/timer-failures";
+/// The monitor's settings, which contain secret URLs, and what it remembers; 0700.
+inline constexpr const char* monitor = "/var/lib/kcluster/monitor";
 /// The copy of kcluster that a command with -f has sent, and the files that are on their way.
 inline constexpr const char* scripts = "/usr/share/kcluster";
 inline constexpr const char* agent_cache = "/var/cache/kcluster";

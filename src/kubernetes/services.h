@@ -14,6 +14,8 @@ namespace kcluster {
 inline constexpr const char* certs_renew_timer = "kcluster-certs-renew";
 inline constexpr const char* certs_approve_serving_timer = "kcluster-certs-approve-serving";
 inline constexpr const char* expire_volumes_timer = "kcluster-expire-volumes";
+inline constexpr const char* metrics_timer = "kcluster-metrics";
+inline constexpr const char* monitor_timer = "kcluster-monitor";
 
 inline constexpr const char* kKubeletUnit = "kubelet.service";
 inline constexpr const char* kPackagedKubelet = "/usr/bin/kubelet";
@@ -37,6 +39,7 @@ struct SeenUnit {
   bool crashing = false;               ///< systemd keeps restarting it
   bool is_dependency = false;          ///< another service starts it, so it need not be enabled
   std::string lost_program = {};       ///< a path that it runs, and that does not exist
+  bool last_run_failed = false;        ///< of a timer, since the boot
 };
 
 struct NodeServices {
@@ -51,8 +54,10 @@ struct ServiceFault {
   const Service* service = nullptr;
   Kind kind = Kind::stopped;
   SeenUnit unit;
-  std::string what;    ///< one sentence without a full stop
-  std::string remedy;  ///< on the node itself
+  std::string what;             ///< one sentence without a full stop
+  std::string advice, command;  ///< on the node itself; either may be empty
+
+  std::string remedy() const;
 };
 
 /// At most one for each unit, in the order of known_services().

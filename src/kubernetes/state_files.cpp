@@ -49,6 +49,8 @@ constexpr StateFile kFiles[] = {
     {"last-drill.json", "status"},
     {"last-changes.json", "status"},
     {"backup-conflict", "status"},
+    {"timer-failures", "status"},
+    {"monitor", "status"},
     {"backup-due", "etcd backup"},
     {"backup-timer", "etcd backup"},
     {"virtual-ip.json", "virtual-ip", stops_service},

@@ -98,6 +98,10 @@ std::string keeper_service(const std::string& program) {
                     {{"condition", paths::kubelet_conf}, {"program", unit_word(program)}});
 }
 
+std::string monitor_service(const std::vector<std::string>& command) {
+  return service("monitor.service", command);
+}
+
 std::string metrics_service(const std::vector<std::string>& command) {
   return service("metrics.service", command);
 }

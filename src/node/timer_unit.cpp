@@ -2,6 +2,7 @@
 
 #include "base/text.h"
 #include "kubernetes/paths.h"
+#include "status/timer_results.h"
 
 namespace kcluster {
 namespace {
@@ -103,13 +104,13 @@ void remove_timer(const std::string& name, Files& files, System& system) {
       if (system.unit_file_state(unit) == "enabled") system.unit(unit, UnitAction::disable);
   }
   for (const auto& unit : {timer, service}) files.remove(unit_path(unit));
+  note_timer_result(name, "", {}, files);
   if (kept && system.unit_file_state(kKubelet)) system.unit(timer, UnitAction::reload);
 }
 
 void remove_timers(Files& files, System& system) {
   for (const char* name : {certs_renew_timer, certs_approve_serving_timer, etcd_backup_timer,
-                           etcd_changes_timer,
-                           metrics_timer, expire_volumes_timer})
+                           etcd_changes_timer, metrics_timer, monitor_timer, expire_volumes_timer})
     remove_timer(name, files, system);
 }
 

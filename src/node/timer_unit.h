@@ -11,9 +11,6 @@
 
 namespace kcluster {
 
-/// Of `status --install-timer`; kubernetes/services.h has those for certificates.
-inline constexpr const char* metrics_timer = "kcluster-metrics";
-
 /// A systemd timer of kcluster's and the service that it starts.
 struct TimerUnit {
   std::string name;            ///< "kcluster-etcd-backup": both units' name

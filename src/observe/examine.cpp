@@ -12,7 +12,6 @@
 #include "observe/services.h"
 #include "observe/static_pods.h"
 #include "status/api_balancer.h"
-#include "status/backup_timer.h"
 #include "status/components.h"
 #include "status/leftovers.h"
 #include "status/replaced.h"
@@ -91,7 +90,6 @@ void look_at_machine(const ReadPorts& ports, Examination& seen) {
     seen.strays = examine_strays(ports.files, seen.role, seen.unseen);
   if (const auto renamed = renamed_host(ports.files, seen.machine.hostname))
     seen.renamed = {renamed->registered, renamed->what(), renamed->remedy()};
-  seen.backup_fault = backup_timer_fault(ports.files, ports.system, seen.now);
   seen.certificates = examine_certificates(ports.files, seen.role);
 }
 

@@ -41,7 +41,6 @@ Looked<Examination::NodeObject> look_at_node(const Client& api, const std::strin
   seen.part.kubelet_version = string_in(**node, "/status/nodeInfo/kubeletVersion");
   for (const auto& condition : list_in(**node, "/status/conditions")) {
     const auto type = string_in(condition, "/type"), status = string_in(condition, "/status");
-    if (type.ends_with("Pressure") && status == "True") seen.part.pressures.insert(type);
     if (type != "Ready" || status == "True") continue;
     seen.part.ready = false;
     seen.part.why = string_in(condition, "/message");

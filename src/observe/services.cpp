@@ -22,7 +22,7 @@ struct ShownService {
   std::string program;                ///< of its ExecStart
   std::vector<std::string> programs;  ///< that it cannot start without
   std::string main_pid;
-  bool is_activating = false, is_dependency = false;
+  bool is_activating = false, is_dependency = false, has_failed = false;
   bool awaits_restart = false, has_crashed = false;  ///< since somebody last started it
 };
 
@@ -53,6 +53,7 @@ std::map<std::string, ShownService> show_services(const std::vector<std::string>
     if (key == "Id") name = value;
     if (key == "MainPID") service.main_pid = value;
     if (key == "ActiveState") service.is_activating = value == "activating";
+    if (key == "ActiveState") service.has_failed = value == "failed";
     if (key == "SubState") service.awaits_restart = value.starts_with("auto-restart");
     if (key == "NRestarts") service.has_crashed = value != "0";
     if (key.starts_with("ExecStart")) add_command(key, value, service);
@@ -173,10 +174,12 @@ NodeServices observe_services(const Files& files, const System& system, Time now
   for (const auto* service : used) {
     auto details = shown[service_behind(service->unit)];
     // That a timer's service is at work says nothing about the timer.
-    if (service->kind == Service::Kind::timer) details = {.programs = details.programs};
+    const bool is_timer = service->kind == Service::Kind::timer;
+    const bool has_failed = is_timer && details.has_failed;
+    if (is_timer) details = {.programs = details.programs};
     if (const auto unit =
             attempt([&] { return observe_unit(*service, details, files, system, now); }))
-      seen.units.push_back(*unit);
+      seen.units.emplace_back(*unit).last_run_failed = has_failed;
   }
   seen.kubelet_program = program_of_kubelet(shown[kKubeletUnit], files);
   seen.credentials_fault =

@@ -22,7 +22,4 @@ std::string folded_columns(const Rows& rows, std::size_t width);
 /// How a table shows what is not there: "-" for "".
 std::string or_dash(const std::string& text);
 
-/// "20 kB", "2.1 MB": powers of 1000, as etcdctl shows sizes.
-std::string size_text(std::int64_t bytes);
-
 }  // namespace kcluster

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/size_text.h"
 #include "base/text.h"
 #include "report/columns.h"
 

@@ -12,6 +12,7 @@
 #include "plan/backup_timer_argument.h"
 #include "status/last_backup.h"
 #include "status/saved_changes.h"
+#include "status/timer_results.h"
 
 namespace kcluster {
 namespace {
@@ -22,8 +23,10 @@ constexpr unsigned kJournalLines = 20;
 
 Path conflict_note() { return Path(paths::state) / "backup-conflict"; }
 
-std::string last_error(const std::string& service, const System& system) {
-  const auto lines = attempt([&] { return system.journal(service, kJournalLines); });
+/// The journal knows of a run that was killed, or that an earlier release has made.
+std::string last_error(const std::string& timer, const Files& files, const System& system) {
+  if (const auto noted = timer_failure(timer, files)) return ": " + noted->error;
+  const auto lines = attempt([&] { return system.journal(timer + ".service", kJournalLines); });
   std::string found;
   for (const auto& line : lines.value.value_or(std::vector<std::string>{}))
     if (const auto at = line.find("error: "); at != line.npos) found = line.substr(at + 5);
@@ -67,8 +70,9 @@ std::string fault_of_backups(const Files& files, const System& system, Time now)
   const auto last = attempt([&] { return last_backup(files); }).value.value_or(std::nullopt);
   const auto good = last ? "the last good backup is from " + rfc3339(last->taken)
                          : "there has been no good backup on this node";
-  if (system.ask({"systemctl", "is-failed", "--quiet", name + ".service"}).exit == 0)
-    return "the last scheduled backup failed" + last_error(name + ".service", system) + "; " + good;
+  if (timer_failure(name, files) ||
+      system.ask({"systemctl", "is-failed", "--quiet", name + ".service"}).exit == 0)
+    return "the last scheduled backup failed" + last_error(name, files, system) + "; " + good;
   const auto since = std::max(installed->modified, last ? last->taken : Time()) + kGrace;
   const auto schedule = schedule_in(files.read(unit).value_or(""));
   if (since > now || has_just_booted(files) || !has_missed_two_runs(schedule, since, system))
@@ -88,7 +92,7 @@ std::string fault_of_changes(const Files& files, const System& system, Time now)
     return {};
   return "etcd's changes have not been saved" +
          (note.reached ? " since " + rfc3339(*note.reached) : "") +
-         last_error(name + ".service", system);
+         last_error(name, files, system);
 }
 
 }  // namespace
@@ -111,9 +115,10 @@ void note_backup_conflict(const std::string& text, Files& files) {
     files.remove(conflict_note());
 }
 
-std::string backup_timer_fault(const Files& files, const System& system, Time now) {
-  const auto fault = fault_of_backups(files, system, now);
-  return fault.empty() ? fault_of_changes(files, system, now) : fault;
+BackupTimerFault backup_timer_fault(const Files& files, const System& system, Time now) {
+  if (auto fault = fault_of_backups(files, system, now); !fault.empty())
+    return {etcd_backup_timer, std::move(fault)};
+  return {etcd_changes_timer, fault_of_changes(files, system, now)};
 }
 
 }  // namespace kcluster

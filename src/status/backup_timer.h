@@ -14,10 +14,14 @@ inline constexpr const char* etcd_changes_timer = "kcluster-etcd-changes";
 /// The directory or s3:// URL into which this node's timer writes; nullopt: it has no timer.
 std::optional<std::string> backup_timer_place(const Files& files);
 
+struct BackupTimerFault {
+  std::string timer, what;
+};
+
 /// What is wrong with the timer of `etcd backup --install-timer`: its last run failed or found a
 /// conflict, two runs in a row were missed, or no changes have been saved for ten minutes.
-/// "": it works, or this node has none.
-std::string backup_timer_fault(const Files& files, const System& system, Time now);
+/// `what` is "" if it works, or if this node has none.
+BackupTimerFault backup_timer_fault(const Files& files, const System& system, Time now);
 
 /// Notes that another history of the cluster uploads to the timer's bucket; "": none does.
 void note_backup_conflict(const std::string& text, Files& files);

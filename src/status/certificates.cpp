@@ -18,7 +18,7 @@ namespace {
 
 CertificateStatus of_leaf(const std::string& file, const std::string& pem) {
   const auto leaf = Certificate::parse(pem, file).front();
-  return {file, leaf.not_after(), leaf.is_authority()};
+  return {file, leaf.not_after(), leaf.is_authority(), leaf.not_before()};
 }
 
 /// nullopt: there is no such file, or no certificate in it.
@@ -31,7 +31,19 @@ std::optional<CertificateStatus> of_kubeconfig(const std::string& path, const Fi
   if (!files.look(path)) return std::nullopt;
   const auto config = read_kubeconfig(path, files);
   if (config.certificate.empty()) return std::nullopt;
-  return of_leaf(path, config.certificate);
+  auto status = of_leaf(path, config.certificate);
+  status.rotates =
+      path == paths::kubelet_conf && !embedded_certificate(files.read(path).value_or(""), path);
+  return status;
+}
+
+Json kubelet_settings(const Files& files) {
+  return first_mapping(files.read(kubelet_config_file(files)).value_or(""), "it").value_or(Json());
+}
+
+bool asks_for_serving_certificate(const Files& files) {
+  return attempt([&] { return value_in(kubelet_settings(files), "/serverTLSBootstrap") == true; })
+      .value.value_or(false);
 }
 
 }  // namespace
@@ -42,8 +54,7 @@ std::string certificates_directory(const Files& files) {
   for (const auto* flag : {flag_names::client_ca_file, flag_names::tls_cert_file})
     if (command) used.emplace_back(flag_value(*command, flag).value_or(""));
   attempt([&] {
-    const auto kubelet = first_mapping(files.read(kubelet_config_file(files)).value_or(""), "it");
-    used.emplace_back(string_in(kubelet.value_or(Json()), "/authentication/x509/clientCAFile"));
+    used.emplace_back(string_in(kubelet_settings(files), "/authentication/x509/clientCAFile"));
   });
   // Any of these settings may name a file of the user's in another directory.
   for (const auto& file : used)
@@ -68,6 +79,12 @@ std::vector<CertificateStatus> node_certificates(const Files& files,
       return of_file(directory + "/" + std::string(row.file) + ".crt", files);
     });
   for (const auto* path : kControlPlaneKubeconfigs) add([&] { return of_kubeconfig(path, files); });
+  add([&] {  // with serverTLSBootstrap; nobody verifies the one that a kubelet signs itself
+    const auto path = std::string(paths::kubelet) + "/pki/kubelet-server-current.pem";
+    auto serving = asks_for_serving_certificate(files) ? of_file(path, files) : std::nullopt;
+    if (serving) serving->rotates = true;
+    return serving;
+  });
   std::stable_sort(found.begin(), found.end(),
                    [](const auto& a, const auto& b) { return a.expires < b.expires; });
   return found;

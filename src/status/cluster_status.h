@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "diagnosis/health_finding.h"
 #include "etcd/health.h"
 #include "host/clock.h"
 #include "host/files.h"
@@ -13,6 +14,7 @@
 #include "kube/bootstrap_token.h"
 #include "kube/kubeconfig.h"
 #include "ports/read_ports.h"
+#include "status/findings/growth.h"
 #include "status/last_backup.h"
 #include "status/local_path.h"
 #include "status/protections.h"
@@ -29,6 +31,8 @@ struct NodeStatus {
   std::string runtime;  ///< "containerd://2.1.4"
   std::string address;  ///< internal, the first
   bool silent = false;  ///< its kubelet reports no more, so nothing is known of its pods either
+  std::vector<std::string> pressures = {};  ///< "DiskPressure" and the like
+  std::string hostname = {};                ///< its label kubernetes.io/hostname
 };
 
 /// A component of a control plane, or a node's kubelet.
@@ -47,6 +51,15 @@ struct CertificateStatus {
   std::string file;
   std::chrono::sys_seconds expires{};
   bool authority = false;
+  std::chrono::sys_seconds begins{};
+  bool rotates = false;  ///< the kubelet renews it by itself
+};
+
+/// Something large on this node that nothing needs.
+struct Removable {
+  std::string title;
+  std::int64_t bytes = 0;
+  std::string command;
 };
 
 /// A cluster as this node sees it at one moment.
@@ -57,13 +70,9 @@ struct ClusterStatus {
   std::vector<ComponentStatus> components;
   std::optional<EtcdHealth> etcd;
   std::optional<LastBackup> backup;             ///< taken on this node
-  std::string backup_fault = {};                ///< as backup_timer_fault() says it
   std::optional<Time> changes_reach = {};       ///< a restore can go up to then
   bool backup_gone = false;                     ///< it was a file on this node, which is missing
-  std::string virtual_ip_fault = {};            ///< several machines hold it
-  std::string api_balancer_fault = {};
-  std::vector<std::string> request_faults = {};  ///< of kubelets, webhooks, APIs, network pods
-  std::vector<std::string> warnings = {};        ///< that do not change the verdict
+  HealthFindings findings = {};  ///< those that the other fields do not show (findings/all.h)
   std::vector<CertificateStatus> certificates;  ///< of this node, the first to expire first
   std::vector<TokenSecret> tokens;              ///< without their secrets
   std::vector<std::string> unseen;              ///< what could not be seen, and why
@@ -76,6 +85,11 @@ struct ClusterStatus {
   std::vector<MissingProtection> missing_protections = {};
   std::optional<LocalPathStatus> local_path = {};  ///< nullopt: no such class, or not seen
   bool lacks_firewall = false;  ///< it has the built-in network, and nothing enforces policies
+  std::string node = {};            ///< this one's name; "": it is in no cluster
+  std::string served_version = {};  ///< of the API server, or kubeadm-config's if that is newer
+  FillHistory fill_history = {};
+  std::vector<Removable> removables = {};  ///< only looked for if this node's disk is short
+  bool has_monitor = false;
 };
 
 /// When what has arrived so far is shown.
@@ -89,6 +103,8 @@ struct StatusQuery : ReadPorts {
   /// Whether to try what the API server calls on users' behalf: kubelets, webhooks, aggregated
   /// APIs.
   bool try_requests = false;
+  /// Whether to look for what will stop: certificates, disks, timers and workloads.
+  bool looks_ahead = false;
 };
 
 /// Whom to show what is there, once, when not everything has come by then.

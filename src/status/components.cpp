@@ -76,8 +76,14 @@ bool is_control_plane(const Files& files) {
 
 }  // namespace
 
+bool needs_root(const ReadPorts& ports) {
+  return !attempt([&] { return ports.files.read(paths::kubelet_conf); }) &&
+         ports.system.facts().uid != 0;
+}
+
 std::vector<ComponentStatus> own_components(const StatusQuery& query, const std::string& node) {
-  const bool control_plane = is_control_plane(query.files);
+  // Its pods still tell of this node's control plane, as they do of the others.
+  const bool control_plane = !needs_root(query) && is_control_plane(query.files);
   std::vector<std::pair<std::string, HealthProbe>> probes;
   std::vector<ComponentStatus> unasked;
   if (const auto kubelet = attempt([&] { return kubelet_probe(query.files); }); kubelet && *kubelet)

@@ -7,6 +7,9 @@
 
 namespace kcluster {
 
+/// Whether this is a node whose files the user may not read.
+bool needs_root(const ReadPorts& ports);
+
 /// This node's components by their own health endpoints, all at once: those whose manifest is here,
 /// and the kubelet if it is configured.
 std::vector<ComponentStatus> own_components(const StatusQuery& query, const std::string& node);

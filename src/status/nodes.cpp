@@ -30,6 +30,11 @@ NodeStatus node_status(const Json& node) {
   status.runtime = string_in(node, "/status/nodeInfo/containerRuntimeVersion");
   if (const auto* internal = of_type(list_in(node, "/status/addresses"), "InternalIP"))
     status.address = string_in(*internal, "/address");
+  status.hostname = string_in(node, "/metadata/labels/kubernetes.io~1hostname");
+  for (const auto& condition : list_in(node, "/status/conditions"))
+    if (const auto type = string_in(condition, "/type");
+        type.ends_with("Pressure") && string_in(condition, "/status") == "True")
+      status.pressures.push_back(type);
   const auto said = readiness(node);
   status.ready = said.ready;
   status.silent = said.unknown;

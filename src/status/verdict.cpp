@@ -1,8 +1,9 @@
 #include "status/verdict.h"
-#include "status/cluster_faults.h"
 
 #include <algorithm>
 #include <set>
+
+#include "status/findings/all.h"
 
 namespace kcluster {
 namespace {
@@ -29,27 +30,10 @@ Reasons down(const ClusterStatus& status) {
   return why;
 }
 
-void add_members(const EtcdHealth& etcd, Reasons& why) {
-  for (const auto& each : etcd.members) {
-    const auto fault = quorum_fault(each, "");
-    if (!each.late && !fault.empty())
-      why.push_back("etcd " + member_label(each.member) + " " + fault);
-    if (std::count(each.alarms.begin(), each.alarms.end(), EtcdAlarm::Kind::no_space))
-      why.push_back("etcd " + member_label(each.member) + " has the alarm NOSPACE");
-  }
-}
-
 Reasons degraded(const ClusterStatus& status, Time now) {
   Reasons why;
-  for (const auto& each : status.components)
-    if (!each.well && !each.late) why.push_back(each.name + " on " + each.node + ": " + each.why);
-  for (const auto& each : status.nodes)
-    if (!each.ready) why.push_back(each.name + " is not ready: " + each.why);
-  std::ranges::move(cluster_wide_faults(status), std::back_inserter(why));
-  std::ranges::move(etcd_faults(status), std::back_inserter(why));
-  if (status.etcd) add_members(*status.etcd, why);
-  for (const auto& each : status.certificates)
-    if (Time(each.expires) <= now) why.push_back(each.file + " has expired");
+  for (const auto& each : findings_of_parts(status)) why.push_back(each.what);
+  std::ranges::move(problems_beyond_parts(status, now), std::back_inserter(why));
   return why;
 }
 
@@ -80,13 +64,10 @@ std::vector<std::string> etcd_faults(const ClusterStatus& status) {
   return why;
 }
 
-std::vector<std::string> cluster_wide_faults(const ClusterStatus& status) {
+std::vector<std::string> problems_beyond_parts(const ClusterStatus& status, Time now) {
   Reasons why;
-  for (const auto& fault : shared_addresses(status.nodes)) why.push_back(fault.what);
-  why.insert(why.end(), status.request_faults.begin(), status.request_faults.end());
-  for (const auto& fault :
-       {status.virtual_ip_fault, status.api_balancer_fault, status.backup_fault})
-    if (!fault.empty()) why.push_back(fault);
+  for (const auto& each : findings_beyond_parts(status, now))
+    if (each.is_problem()) why.push_back(finding_text(each, status.node));
   return why;
 }
 

@@ -26,8 +26,8 @@ std::optional<std::string> lost_quorum(const ClusterStatus& status);
 /// The reasons that are about etcd as a whole: its lost quorum, and why it could not be asked.
 std::vector<std::string> etcd_faults(const ClusterStatus& status);
 
-/// Those that belong to no single node, component or etcd member.
-std::vector<std::string> cluster_wide_faults(const ClusterStatus& status);
+/// Those that are no unhealthy node, component or etcd member, each with its remedy.
+std::vector<std::string> problems_beyond_parts(const ClusterStatus& status, Time now);
 
 /// By node, what the cluster would be without if that one machine were lost. Empty for a single
 /// node.

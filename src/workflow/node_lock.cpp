@@ -91,15 +91,17 @@ std::unique_ptr<HeldLock> hold_node(Ports& ports, Millis patience) {
   return held;
 }
 
+std::string running_fleet_command(Ports& ports) {
+  const auto note = attempt([&] {
+    const auto text = ports.files.read(kFleetLock).value_or("");
+    return text.empty() || ports.system.lock(kFleetLock) ? "" : text;
+  });
+  return note.value.value_or("");
+}
+
 /// It waits at least a moment, for the agent of a run that has only just ended.
 void await_fleet_run(Ports& ports, Millis patience) {
-  const auto holder = [&] {
-    const auto note = attempt([&] {
-      const auto text = ports.files.read(kFleetLock).value_or("");
-      return text.empty() || ports.system.lock(kFleetLock) ? "" : text;
-    });
-    return note.value.value_or("");
-  };
+  const auto holder = [&] { return running_fleet_command(ports); };
   const auto first = holder();
   if (first.empty()) return;
   tell(ports.tell, {Event::Kind::notice, "waiting", first});

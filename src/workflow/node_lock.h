@@ -33,6 +33,9 @@ inline constexpr const char* kFleetLock = "/run/kcluster/apply.lock";
 /// Set for whatever such a command starts on a machine: "USER@HOST (COMMAND)".
 inline constexpr const char* kFleetRunVariable = "KCLUSTER_RUN";
 
+/// The note of the command with -f that works on this machine; "": none does.
+std::string running_fleet_command(Ports& ports);
+
 /// Waits while a command with -f works on this machine; then throws Error that names it.
 void await_fleet_run(Ports& ports, Millis patience);
 

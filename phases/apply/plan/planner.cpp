@@ -12,6 +12,7 @@
 #include "phases/encryption/plan/fleet.h"
 #include "phases/init/plan/fleet.h"
 #include "phases/join/plan/fleet.h"
+#include "phases/monitor/plan/fleet.h"
 #include "phases/network/plan/fleet.h"
 #include "phases/reconfigure/plan/fleet.h"
 #include "phases/repair/plan/fleet.h"
@@ -69,7 +70,8 @@ void add_work_on_nodes(const MachinesFile& file, const Survey& survey, FleetPlan
     return one_lane({plan_pod_network_on(each, file, survey), plan_marks(each, survey),
                      each.is_member() ? FleetLane() : plan_approval_timer(each, file),
                      plan_renewal_timer(each, file), plan_volume_timer(each, survey),
-                     plan_backup_schedule(each, file, survey, plan)});
+                     plan_backup_schedule(each, file, survey, plan),
+                     plan_monitor(each, file, survey)});
   });
 }
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "base/json_in.h"
+#include "base/size_text.h"
 #include "base/text.h"
 #include "report/columns.h"
 

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "base/size_text.h"
 #include "base/text.h"
 #include "report/columns.h"
 

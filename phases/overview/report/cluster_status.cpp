@@ -12,12 +12,12 @@
 #include "report/columns.h"
 #include "report/etcd.h"
 #include "report/tokens.h"
+#include "status/findings/all.h"
 #include "status/verdict.h"
 
 namespace kcluster {
 namespace {
 
-constexpr std::chrono::days kSoon{30};  // a certificate is worth a word this long before its end
 constexpr std::size_t kMostNodeRows = 50, kMostProblemLines = 3;
 
 bool is_pending(const ClusterStatus& status, const char* part) {
@@ -36,7 +36,7 @@ Result health_result(const ClusterStatus& status, Time now) {
   const auto verdict = judge(status, now);
   auto words = fmt::format("cluster health: {}\n",
                            status.pending.empty() ? health_name(verdict.health) : "still checking");
-  auto faults = cluster_wide_faults(status);
+  auto faults = problems_beyond_parts(status, now);
   if (status.pending.empty() && verdict.health != ClusterHealth::unknown)
     for (const auto& reason : verdict.why)
       if (faults.size() < kMostProblemLines && std::ranges::count(faults, reason) == 0)
@@ -188,7 +188,7 @@ Result certificates_result(const std::vector<CertificateStatus>& certificates, T
                     {"authority", each.authority},
                     {"expires", rfc3339(Time(each.expires))},
                     {"secondsLeft", std::chrono::duration_cast<Seconds>(left).count()}});
-    if (words.empty() || left < kSoon) words += expiry_words(each, now) + "\n";
+    if (words.empty()) words += expiry_words(each, now) + "\n";
   }
   return {"certificates", std::move(list), words};
 }
@@ -261,10 +261,21 @@ Result protections_result(const std::vector<MissingProtection>& missing) {
   return {"missingProtections", list, missing_protections_line(list)};
 }
 
-Result warnings_result(const std::vector<std::string>& warnings) {
-  std::string words;
-  for (const auto& each : warnings) words += "warning: " + each + "\n";
-  return {"warnings", warnings, words};
+Result warnings_result(const ClusterStatus& status, Time now) {
+  Result result{"warnings", Json::array(), ""};
+  for (const auto& each : findings_beyond_parts(status, now)) {
+    if (each.is_problem()) continue;
+    result.value.push_back(finding_text(each, status.node));
+    result.words += "warning: " + finding_text(each, status.node) + "\n";
+  }
+  return result;
+}
+
+/// Its text is in the results "health" and "warnings".
+Result findings_result(const ClusterStatus& status, Time now) {
+  Result result{"findings", Json::array(), ""};
+  for (const auto& each : all_findings(status, now)) result.value.push_back(finding_json(each));
+  return result;
 }
 
 }  // namespace
@@ -294,7 +305,8 @@ std::vector<Result> cluster_status_results(const ClusterStatus& status, Time now
           unseen_result(status.unseen),
           single_points_result(status),
           protections_result(status.missing_protections),
-          warnings_result(status.warnings),
+          warnings_result(status, now),
+          findings_result(status, now),
           {"unchecked", status.unseen, ""}};
 }
 

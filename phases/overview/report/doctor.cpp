@@ -21,10 +21,12 @@ const char* role_name(Examination::Role role) {
 }
 
 Json ailment_json(const Ailment& each) {
-  return {{"name", each.name},           {"summary", each.summary},
-          {"root", each.root()},         {"subject", each.proof.subject},
-          {"what", each.proof.what},     {"evidence", each.proof.shown_by},
-          {"remedy", each.proof.remedy}, {"followsFrom", each.follows_from}};
+  Json fields{{"name", each.name},           {"summary", each.summary},
+              {"root", each.root()},         {"subject", each.proof.subject},
+              {"what", each.proof.what},     {"evidence", each.proof.shown_by},
+              {"remedy", each.proof.remedy}, {"followsFrom", each.follows_from}};
+  if (each.proof.fix) fields["fix"] = remedy_json(*each.proof.fix);
+  return fields;
 }
 
 Json list_of(const std::vector<Ailment>& all, Weight weight) {
@@ -63,6 +65,7 @@ std::string long_words(const std::string& title, const Ailment& each) {
     text += wrapped(label, line, kTextIndent);
     label = "";
   }
+  if (each.proof.remedy.empty()) return text;
   return text + wrapped("  remedy:", each.proof.remedy, kTextIndent);
 }
 

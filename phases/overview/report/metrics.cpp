@@ -9,6 +9,7 @@
 #include "etcd/health.h"
 #include "report/etcd.h"
 #include "report/printable.h"
+#include "status/findings/all.h"
 #include "status/verdict.h"
 
 namespace kcluster {
@@ -89,7 +90,19 @@ void add_backups(const ClusterStatus& status, const NodeUpkeep& upkeep, Gauges& 
   add("drill", "When a backup last passed a drill.", upkeep.drill);
   gauges.flag("backup_timer_failing",
               "Whether the backup timer's last run failed, or it missed two.",
-              !status.backup_fault.empty());
+              std::ranges::count(status.findings, "backup-failing", &HealthFinding::name) > 0);
+}
+
+void add_findings(const HealthFindings& findings, Gauges& gauges) {
+  for (const auto& each : findings) {
+    const auto labels = fmt::format("{},{},{},{}", label("name", each.name),
+                                    label("subject", each.subject), label("about_node", each.node),
+                                    label("severity", severity_name(each.severity)));
+    gauges.flag("finding", "Something that is wrong, or will stop.", true, labels);
+    if (each.due)
+      gauges.set("finding_due_timestamp_seconds", "When something stops because of the finding.",
+                 seconds_of(*each.due), labels);
+  }
 }
 
 }  // namespace
@@ -108,6 +121,7 @@ std::string metrics_text(const ClusterStatus& status, const NodeUpkeep& upkeep, 
                seconds_of(each.expires), label("file", each.file));
   if (status.etcd) add_etcd(*status.etcd, gauges);
   add_backups(status, upkeep, gauges);
+  add_findings(all_findings(status, now), gauges);
   gauges.flag("command_unfinished",
               "Whether a command that changes this node is running or was interrupted.",
               upkeep.unfinished_command);

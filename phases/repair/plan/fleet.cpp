@@ -33,6 +33,12 @@ bool is_backup_timer(const ServiceFault& fault) {
          fault.unit.name == "kcluster-etcd-changes.timer";
 }
 
+bool is_being_removed(const ServiceFault& fault, const MachinesFile& file) {
+  const auto timer = Path(fault.unit.name).stem();
+  return (timer == certs_renew_timer && file.renews_certificates == false) ||
+         (timer == monitor_timer && file.monitors == false);
+}
+
 /// The version that the node last ran, so that a repair is no upgrade.
 std::string last_kubelet(const SeenMachine& machine, const Survey& survey) {
   const auto node = survey.nodes.find(machine.spec.name);
@@ -116,6 +122,7 @@ bool is_repairable(const ServiceFault& fault, const SeenMachine& machine,
                    const MachinesFile& file) {
   if (!may_repair(machine)) return false;
   if (is_backup_timer(fault) && !file.backup) return false;  // the user has installed it by hand
+  if (is_being_removed(fault, file)) return false;
   if (fault.service->kind == ServiceKind::pod_network && fault.kind == FaultKind::no_unit)
     return file.has_bridge();
   return fault.kind != FaultKind::no_program || has_lost_kcluster(fault) ||
@@ -151,7 +158,7 @@ std::vector<Finding> repair_faults(const MachinesFile& file, const Survey& surve
       if (fault.kind == FaultKind::no_program && fault.service->kind != ServiceKind::timer &&
           !is_repairable(fault, machine, file) &&
           std::ranges::count(named_elsewhere, fault.service->package) == 0)
-        faults.push_back(machine_fault(machine.spec.name, fault.what, "there: " + fault.remedy));
+        faults.push_back(machine_fault(machine.spec.name, fault.what, "there: " + fault.remedy()));
   }
   return faults;
 }

@@ -17,6 +17,7 @@
 #include "pki/digest.h"
 #include "plan/pods/mounts.h"
 #include "status/components.h"
+#include "status/findings/all.h"
 
 namespace kcluster {
 namespace {
@@ -222,6 +223,16 @@ void take_status(const ClusterStatus& status, SeenUpgrade& seen) {
     seen.certificates.push_back({each.file, each.expires, each.authority});
 }
 
+void take_findings(const ClusterStatus& status, Time now, SeenUpgrade& seen) {
+  constexpr std::string_view kCheckedElsewhere[] = {
+      "expires-soon", "certificate-expired", "kubelet-expired", "authority-expired", "version-skew"};
+  for (const auto& each : findings_beyond_parts(status, now))
+    if (std::ranges::count(kCheckedElsewhere, each.name) == 0)
+      seen.findings.push_back({Finding::Weight::warning, each.name, "",
+                               placed_text(each, status.node),
+                               remedy_text(each.remedy, status.node)});
+}
+
 void take_etcd(const EtcdHealth& health, SeenUpgrade& seen) {
   seen.etcd_seen = true;
   for (const auto& each : health.members) {
@@ -259,6 +270,7 @@ SeenUpgrade observe_upgrade(const StatusQuery& query, const OpenCri& cri) {
   SeenUpgrade seen;
   const auto status = look_at_cluster(query);
   take_status(status, seen);
+  take_findings(status, query.clock.now(), seen);
   if (status.etcd) take_etcd(*status.etcd, seen);
   look_at_node(query.files, cri, seen);
   if (query.cluster && !seen.endpoint.empty()) ask_cluster(query, seen);

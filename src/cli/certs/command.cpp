@@ -24,9 +24,13 @@ struct ExpirationOptions {
 void warn(const ExpirationInfo& info, unsigned days, Time now) {
   const auto names = ending(info, std::chrono::days(days), std::chrono::floor<Seconds>(now));
   if (names.empty()) return;
+  const bool has_ca =
+      !ending({{}, info.authorities}, std::chrono::days(days), std::chrono::floor<Seconds>(now))
+           .empty();
   throw Error(fmt::format("expires within {} days: {}", days, join(names, ", ")),
-              "to renew what this node can sign: kcluster certs renew all --within-days " +
-                  std::to_string(days));
+              has_ca ? "replace the CAs while the cluster works: kcluster certs rotate-ca all"
+                     : "to renew what this node can sign: kcluster certs renew all --within-days " +
+                           std::to_string(days));
 }
 
 void check_expiration(const Globals& globals, const ExpirationOptions& options) {

@@ -14,6 +14,7 @@
 #include "machines/executor/members.h"
 #include "node/timer_unit.h"
 #include "phases/certs/fleet.h"
+#include "phases/certs/recover_node.h"
 #include "phases/certs/renewal_timer.h"
 
 namespace kcluster {
@@ -39,7 +40,11 @@ void renew(const Globals& globals, const RenewOptions& options) {
   // what runs below another root is not this machine's
   request.no_restart = options.no_restart || as_kubeadm || globals.rootfs != "/";
   LocalRunner runner(globals);
-  renew_node(request, runner);
+  if (!request.no_restart && options.names == std::vector<std::string>{"all"} &&
+      options.phases.skip.empty() && needs_recovery_first(runner.observed()))
+    recover_node({.choice = options.choice}, runner);
+  else
+    renew_node(request, runner);
   const auto& report = runner.ports().report;
   auto changes = would_change(runner);
   if (runner.dry_run() && !request.no_restart) changes += would_restart(report, options.phases);

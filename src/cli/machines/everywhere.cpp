@@ -100,7 +100,9 @@ void doctor_on_machines(const Globals& globals, const MachinesOptions& options) 
 void expiration_on_machines(const Globals& globals, const MachinesOptions& options,
                             std::optional<unsigned> warn_days) {
   Driver driver(globals, options);
-  show(expiration_overview(warn_days, driver.file, driver.fleet), globals, driver);
+  auto overview = expiration_overview(warn_days, driver.file, driver.fleet);
+  add_saved_kubeconfigs(warn_days, driver.file, driver.fleet, driver.runner.observed(), overview);
+  show(overview, globals, driver);
 }
 
 void back_up_from_machines(const Globals& globals, const MachinesOptions& options,

@@ -24,6 +24,7 @@
 #include "phases/backup/control_plane_backups.h"
 #include "phases/backup/remote_backup.h"
 #include "phases/etcd/fleet.h"
+#include "phases/overview/fleet_findings.h"
 #include "phases/reboot/fleet.h"
 #include "phases/recovery/rehearsal.h"
 #include "phases/recovery/restore.h"
@@ -238,7 +239,10 @@ void add_reboot(CLI::App& command, Session& session) {
   add_output(command, session.globals);
   runs(command, session, [&session, machines, options] {
     run_upkeep(session.globals, *machines, {.yes = machines->yes},
-               std::bind_front(reboot_machines, *options));
+               [&](Executor& executor, Members& members) {
+                 warn_of_findings(members.file, members.fleet);
+                 reboot_machines(*options, executor, members);
+               });
   });
 }
 

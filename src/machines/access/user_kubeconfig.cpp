@@ -17,6 +17,7 @@
 #include "machines/access/user_access.h"
 #include "node/home.h"
 #include "node/reach.h"
+#include "pki/certificate.h"
 #include "plan/machines/recovery.h"
 
 namespace kcluster {
@@ -79,6 +80,23 @@ Kubeconfig admin_kubeconfig(Remote& leader) {
   leader.download(paths::admin_conf, [&](std::string_view piece) { text += piece; });
   return parse_kubeconfig(one_mapping(text, paths::admin_conf).value_or(Json()), paths::admin_conf,
                           MemoryFiles());
+}
+
+std::map<Path, Time> saved_admin_certificates(const std::string& ca, const MachinesFile& file,
+                                              const Ports& ports) {
+  constexpr std::chrono::years kFarAway{100};
+  const auto limit = std::chrono::floor<Seconds>(ports.clock.now()) + kFarAway;
+  std::map<Path, Time> found;
+  for (const auto& path : user_kubeconfigs("", ports))
+    attempt([&] {
+      const auto document = read_user_kubeconfig(path, ports.files);
+      for (const auto& pem : refreshed_certificates(document, ca, absolute(file.source))) {
+        const Time expires(std::min<Moment>(Certificate::parse(pem, "").front().not_after(), limit));
+        auto& first = found.try_emplace(path, expires).first->second;
+        first = std::min(first, expires);
+      }
+    });
+  return found;
 }
 
 Result save_kubeconfig(const std::string& chosen, const MachinesFile& file, Remote& leader,

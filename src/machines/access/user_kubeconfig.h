@@ -1,4 +1,5 @@
 #pragma once
+#include <map>
 #include <string>
 
 #include "config/machines.h"
@@ -15,6 +16,11 @@ Kubeconfig admin_kubeconfig(Remote& leader);
 
 /// Throws Error (exit usage) if it is not a kubeconfig.
 void check_user_kubeconfig(const std::string& chosen, const Ports& ports);
+
+/// By file of the user's, when the first administrator's certificate for the cluster with that CA
+/// expires.
+std::map<Path, Time> saved_admin_certificates(const std::string& ca, const MachinesFile& file,
+                                              const Ports& ports);
 
 /// Adds the cluster of that control plane, or brings its entry up to date.
 Result save_kubeconfig(const std::string& chosen, const MachinesFile& file, Remote& leader,

@@ -76,7 +76,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(
     kubelet_socket, file_sets, kubelet_config, other_kubeconfig, has_open_runtime_upgrade,
     etcd_image, owes_backup, newer_kcluster, packaged_program, needs_reboot, changing_cas,
     init_has_graceful_shutdown, upgrade_target, haproxy, balanced_servers, services, system, skopeo,
-    lacks_libcurl, timers, has_bridge_parts, lacks_x86_64_v2, init_encrypts_secrets)
+    lacks_libcurl, timers, has_bridge_parts, lacks_x86_64_v2, init_encrypts_secrets, monitor)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(FileSetPreview, paths, restarts, removed, notes, diffs, warnings,
                                    settings, due)
 

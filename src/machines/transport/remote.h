@@ -67,7 +67,7 @@ class Remote {
   void remove(const Words& paths);
   /// Only for root. One that exists stays as it is.
   void make_directory(const std::string& path);
-  /// A directory on its disk that ends with the connection.
+  /// A new directory on its disk that ends with the connection, or with the next call.
   Path spool();
   void upload(const FileBytes& file, const std::string& path);
   void download(const std::string& path, const std::function<void(std::string_view)>& take);

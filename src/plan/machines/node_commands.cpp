@@ -250,6 +250,14 @@ NodeCommand renew_certificates(const Words& arguments) {
   return printing_json(appended({"certs", "renew"}, arguments));
 }
 
+NodeCommand install_monitor(const Secret& settings, bool sends_test_message) {
+  return with_input(appended({"status", "--monitor", "--install-timer", "--monitor-settings=-"},
+                             flag_if(sends_test_message, "--test-message")),
+                    settings.reveal());
+}
+
+NodeCommand remove_monitor() { return {{"status", "--monitor", "--remove-timer"}}; }
+
 NodeCommand renewal_timer(bool wanted) {
   return {{"certs", "renew", "all", wanted ? "--install-timer" : "--remove-timer"}};
 }

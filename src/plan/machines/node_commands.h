@@ -47,6 +47,9 @@ NodeCommand dry_run(NodeCommand command);
 
 NodeCommand status();
 NodeCommand doctor();
+/// `settings` are those of phases/monitor/settings.h, as text.
+NodeCommand install_monitor(const Secret& settings, bool sends_test_message);
+NodeCommand remove_monitor();
 NodeCommand history();
 NodeCommand etcd_members();
 NodeCommand etcd_status();

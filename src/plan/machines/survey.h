@@ -85,6 +85,7 @@ struct MachineFacts {
   bool has_bridge_parts = false;         ///< anything of the built-in network
   bool lacks_x86_64_v2 = false;
   bool init_encrypts_secrets = false;  ///< in the journal of its unfinished init
+  std::string monitor = {};            ///< the digest of its monitor's settings; "": it has none
 };
 
 /// What writing a FileSet would do.

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "base/finding.h"
 #include "config/types.h"
 
 /// What a cluster looks like before an upgrade. What did not answer is absent; `unseen` says why.
@@ -112,6 +113,7 @@ struct SeenUpgrade {
   std::string kubelet_arguments;                   ///< of this node's kubeadm-flags.env
   std::vector<std::string> missing_manifests;      ///< of this control plane
   std::vector<std::string> unseen;                 ///< what could not be seen, and why
+  std::vector<Finding> findings = {};  ///< of `status`, by their names, that no other field shows
 };
 
 }  // namespace kcluster

@@ -117,7 +117,7 @@ TEST_CASE("a new cluster's control planes start together, once all have the CAs"
   site.reset();
   choose_initial_control_planes(site.file, site.survey);
   CHECK(join(site.survey.initial_control_planes, ",") == "c0=10.0.0.1,c1=10.0.0.2,c2=10.0.0.3");
-  CHECK(site.order() == "c0|c1|c2|w0|w1 c0>c1>c2 c0|c1|c2 c1>c2|w0|w1");
+  CHECK(site.order() == "c0|c1|c2|w0|w1 c0>c1>c2 c0|c1|c2 c1>c2|w0|w1 c0|c1|c2");
 }
 
 TEST_CASE("they start one by one where they would not form a quorum that can lose one") {

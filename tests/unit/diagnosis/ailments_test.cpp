@@ -74,8 +74,18 @@ TEST_CASE("every row of the table is proved by evidence that was recorded for it
   }
   for (const auto& row : ailment_table()) {
     INFO(row.name);
-    CHECK(proved.contains(row.name));
+    CHECK(proved.contains(row.name) != row.shows_findings);
   }
+}
+
+TEST_CASE("a finding is a cause once it does harm, and a risk until then") {
+  auto seen = healthy_node();
+  seen.findings = {{HealthFinding::Severity::problem, "webhook-certificate", "a", "", "is refused"},
+                   {HealthFinding::Severity::problem, "no-pods", "b", "", "is down"}};
+  CHECK(roots(seen) == Names{"webhook-certificate"});
+  seen.findings[0].due = seen.now + std::chrono::days(3);
+  CHECK(roots(seen) == Names{"no-pods"});
+  CHECK(find_ailments(seen).front().weight == AilmentRow::Weight::risk);
 }
 
 TEST_CASE("at least twenty-five ways to fail are known, each by one name") {

@@ -392,7 +392,6 @@ const Recorded recorded[] = {
        named(s, "kubelet.conf").identity_remedy = "`kcluster init phase kubeconfig kubelet`";
      }},
     {"missing-names", [](auto& s) { named(s, "apiserver.crt").missing_names = {"10.0.0.7"}; }},
-    {"expires-soon", [](auto& s) { named(s, "apiserver.crt").ends = kNow + std::chrono::days(2); }},
     {"etcd-no-space",
      [](auto& s) { s.etcd.health->members[0].alarms = {EtcdAlarm::Kind::no_space}; }},
     {"etcd-corrupt",
@@ -414,7 +413,6 @@ const Recorded recorded[] = {
                 "unable to transform key \"/registry/secrets/default/first\": identity transformer "
                 "tried to read encrypted data");
      }},
-    {"backup-failing", [](auto& s) { s.backup_fault = "the last scheduled backup failed"; }},
     {"quorum-lost",
      [](auto& s) {
        s.etcd.health->members = {member(1, "node-1"), silent(2, "node-2"), silent(3, "node-3")};
@@ -484,7 +482,6 @@ const Recorded recorded[] = {
      }},
     {"managers", [](auto& s) { s.components[1].why = "answers 500"; }},
     {"unregistered", [](auto& s) { s.api.node.registered = false; }},
-    {"pressure", [](auto& s) { s.api.node.pressures = {"DiskPressure"}; }},
     {"not-ready",
      [](auto& s) {
        s.api.node.ready = false;

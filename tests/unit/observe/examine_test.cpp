@@ -261,7 +261,6 @@ TEST_CASE("the API: failing checks, clock, the node's conditions, pods, webhooks
   CHECK(*api.ahead > Seconds(1000000));
   CHECK_FALSE(api.node.ready);
   CHECK(api.node.why == "network plugin not ready");
-  CHECK(api.node.pressures == std::set<std::string>{"DiskPressure"});
   REQUIRE(api.pods.size() == 1);
   CHECK(api.pods[0].why == "CrashLoopBackOff");
   REQUIRE(api.dead_webhooks.size() == 1);

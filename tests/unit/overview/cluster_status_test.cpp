@@ -80,7 +80,7 @@ TEST_CASE("what is not well says why, below its table") {
              Catch::EndsWith("kube-scheduler on cka-control2: its pod is Pending\n"));
 }
 
-TEST_CASE("of the certificates the first to expire is told, and all that do so soon") {
+TEST_CASE("of the certificates the first to expire is told") {
   auto status = healthy();
   const auto at = [](std::chrono::hours after) {
     return std::chrono::floor<Seconds>(kNow) + after;
@@ -89,9 +89,7 @@ TEST_CASE("of the certificates the first to expire is told, and all that do so s
                          {"b.crt", at(std::chrono::hours(48)), false},
                          {"c.crt", at(std::chrono::hours(24 * 300)), true}};
   const auto told = result(cluster_status_results(status, kNow), "certificates");
-  CHECK(told.words ==
-        "a.crt EXPIRED on 2026-11-21T13:30:24Z\n"
-        "b.crt expires in 2d, on 2026-11-23T14:30:24Z\n");
+  CHECK(told.words == "a.crt EXPIRED on 2026-11-21T13:30:24Z\n");
   CHECK(told.value[1]["secondsLeft"] == 48 * 3600);
   CHECK(told.value.size() == 3);
 }

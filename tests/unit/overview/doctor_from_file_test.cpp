@@ -54,7 +54,7 @@ struct TwoMachines {
   MemorySystem system{Machine{}};
   MemoryClock clock;
   Report report;
-  Ports ports{files, system, clock, report, {}, {}, {}, {}, {}};
+  Ports ports{files, system, clock, report, {}, {}, [](auto&) { return std::nullopt; }};
   Runner runner{{ports}, {.command = "kcluster doctor"}};
   std::map<std::string, Json> causes;
   MachinesFile file = two_machines();

@@ -2,6 +2,7 @@
 
 #include <catch2/catch.hpp>
 
+#include "base/size_text.h"
 #include "base/text.h"
 #include "etcd/memory_etcd.h"
 #include "report/columns.h"

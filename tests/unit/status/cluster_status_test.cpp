@@ -100,13 +100,13 @@ TEST_CASE(
   query.try_requests = true;
   const auto faults = [&](int status, const std::string& body) {
     api.answer("/api/v1/nodes/cka-control2/proxy/healthz", {status, body, {}});
-    return join(look_at_cluster(query).request_faults, "\n");
+    return problems_in(look_at_cluster(query));
   };
   CHECK(faults(200, "ok").empty());
   CHECK(faults(403, R"({"kind": "Status", "message": "nodes is forbidden"})").empty());
   CHECK_THAT(faults(503, R"({"message": "error trying to reach service: connection refused"})"),
              Catch::Contains("kubelet of cka-control2") && Catch::Contains("connection refused"));
-  CHECK_THAT(faults(401, "Unauthorized\n"), Catch::EndsWith("logs and exec fail: Unauthorized"));
+  CHECK_THAT(faults(401, "Unauthorized\n"), Catch::Contains("logs and exec fail: Unauthorized; "));
 }
 
 TEST_CASE("components of other nodes: API servers are asked, the rest judged by their pods") {

@@ -65,4 +65,12 @@ struct ClusterWorld {
   }
 };
 
+/// What is wrong, one to a line.
+inline std::string problems_in(const ClusterStatus& status) {
+  std::string lines;
+  for (const auto& each : status.findings)
+    if (each.is_problem()) lines += (lines.empty() ? "" : "\n") + finding_text(each, "");
+  return lines;
+}
+
 }  // namespace kcluster

@@ -50,7 +50,7 @@ struct ProxiedCluster : ClusterWorld {
   }
 
   std::string faults_with(const std::string& proxy_server, const std::string& endpoint) {
-    return join(status_with(proxy_server, endpoint).request_faults, "\n");
+    return problems_in(status_with(proxy_server, endpoint));
   }
 
   MemoryHttp& api = peer("https://balancer:6443");
