@@ -4,6 +4,7 @@
 apiVersion: kcluster.dev/v1alpha1
 kind: Machines
 # For all machines: user, port, identityFile. ~/.ssh/config, the agent and known_hosts apply as always.
+# In a file that several people share, leave out the user: each has theirs in ~/.ssh/config, or adds --ssh-user.
 ssh: @ssh@
 # The address is the one at which the other machines reach it. With `taints: []`, a control plane also runs your pods.
 machines:
@@ -16,6 +17,7 @@ runtime: @runtime@ # containerd or cri-o
 # vxlan works in clouds and across routers, and bridge only on a plain network segment; neither enforces NetworkPolicies.
 podNetwork: @network@  # or calico, flannel, none, or manifests by path or https URL: [a.yaml, b.yaml]
 renewCertificates: true   # with a daily timer on each control plane
+# users: [{name: ana, role: edit, namespaces: [shop]}]   # `kcluster kubeconfig user ana -f FILE` prints her kubeconfig
 # notify: {urlFile: notify-url.txt}   # a Slack webhook or an ntfy topic hears when something is wrong
 profile: hardened   # an audit log, verified kubelets, no anonymous access, and more of the CIS benchmark
 # packages: [nfs-common, open-iscsi]

@@ -34,6 +34,7 @@
 #include "phases/apply/plan/faults.h"
 #include "phases/apply/plan/network_move.h"
 #include "phases/apply/survey_network.h"
+#include "phases/apply/users.h"
 #include "phases/backup/backup_changes.h"
 #include "phases/backup/own_backups.h"
 #include "phases/encryption/fleet.h"
@@ -605,6 +606,7 @@ void survey_cluster(MachinesFile& file, const ApplyChoices& choices, Fleet& flee
   if (!survey.exists && starts_with_encryption(file, survey)) add_encryption(file);
   if (survey.exists)
     fleet.attempt_on(survey.leader, [&] { read_cluster(file, choices, fleet, here, survey); });
+  fleet.attempt_on(survey.leader, [&] { survey_users(file, fleet, here, survey); });
   fleet.refuse_if_unfit();
   choose_default_backups(survey, file);
   survey_backup_timers(file, here, fleet, survey);

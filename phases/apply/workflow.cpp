@@ -22,6 +22,7 @@
 #include "phases/apply/plan/planner.h"
 #include "phases/apply/report/apply_changes.h"
 #include "phases/apply/survey.h"
+#include "phases/apply/users.h"
 #include "phases/backup/backup_changes.h"
 #include "phases/backup/own_backups.h"
 #include "phases/backup/timer_backup.h"
@@ -144,6 +145,8 @@ struct Round {
   FleetPlan plan = {};
   bool applied = false, complete = false;
   std::set<std::string> warnings_of_checks = {};
+  std::vector<Result> review = {};
+  std::optional<FileVersion> version = {};  ///< that the cluster is to record
 };
 
 bool ends_restore(const Round& round) {
@@ -223,43 +226,78 @@ FleetRun run_and_name_outage(FleetCommand command, Executor& executor, Members& 
   }
 }
 
+/// Refuses the plan, or adds what is known of its file to the results.
+void review_plan(const ReviewChoices& choices, FleetPlan& plan, Members& members, Round& round) {
+  auto& results = members.here.report.results;
+  const bool dry_run = members.runner.dry_run();
+  const auto version = version_of(members.file, members.here);
+  const PlanReview review(version, plan, results, members);
+  review.enforce(choices, dry_run);
+  round.review = {review.file_result(), review.fingerprint_result(dry_run)};
+  results.insert(results.begin(), round.review.front());
+  results.push_back(round.review.back());
+  if (review.has_concerns()) plan.question = "Mind the warning at the top. " + plan.question;
+  if (review.may_be_recorded()) round.version = version;
+}
+
+/// Before the first step, so that whoever comes next hears of a run that has failed halfway.
+void begin_run(const Round& round, Executor& executor, Members& members) {
+  if (!round.version || round.plan.actions().empty()) return;
+  executor.note_change("applied " + round.version->title());
+  for (const auto& each : planned_settings(members.survey).value)
+    executor.note_change(setting_line(each));
+  if (!members.survey.exists) return;
+  attempt([&] {  // the plan may repair what keeps the cluster from taking it
+    Client api(members.control_plane().api());
+    record_version(*round.version, api);
+  });
+}
+
 /// Checks the machines, shows the plan and carries it out.
 Round run_round(const ApplyRequest& request, const ApplyHooks& hooks, MachinesFile& file,
                 Executor& executor) {
   auto& fleet = executor.fleet();
   auto& runner = executor.runner();
   FleetPlan repairs;
-  const auto repair = [&](Survey& seen) { repairs = repair_api_access(file, executor, seen); };
+  const auto repair = [&](Survey& seen) {
+    if (!request.review || request.review->fingerprint.empty())  // nobody has reviewed them
+      repairs = repair_api_access(file, executor, seen);
+  };
   Members members(file, fleet, runner,
                   checked_survey(executor.gather(), request, file, executor, repair));
   for (const auto& skipped : fleet.failures())
     fleet.warn(skipped.name, "left out: " + skipped.what);
-  std::set<std::string> warnings;
+  Round round;
   const auto& survey = members.survey;
   FleetCommand command{
       .plan = [&](const Survey& seen) { return plan_apply(file, seen, request.choices); },
       .closing = NoClosingPlan("confirm_result() follows, after the last round and the check"),
       .has_own_ending = true};
   command.show = [&](FleetPlan& shown) {
-    for (const auto& each : fleet.warnings()) warnings.insert(each.first);
+    for (const auto& each : fleet.warnings()) round.warnings_of_checks.insert(each.first);
     if (!survey.exists) warn_of_backups(file, survey.leader, fleet, runner);
     members.here.report.results = plan_results(request, survey, shown);
+    if (request.review) review_plan(*request.review, shown, members, round);
+    round.plan = shown;
     if (hooks.was_agreed)
       shown.question = hooks.was_agreed(survey, shown)
                            ? ""
                            : "The restore's plan did not show all of this. Apply it?";
   };
+  command.begin = [&] { begin_run(round, executor, members); };
   if (hooks.was_agreed)
     command.declined = Error("the cluster is restored, but the file was not applied",
                              "to finish the recovery: " + file.command("apply"));
   auto [plan, outcome] = run_and_name_outage(command, executor, members);
   if (!repairs.stages.empty()) include_repairs(request, repairs, plan, members);
-  const bool applied = !plan.stages.empty() && outcome != RunOutcome::only_shown;
+  round.applied = !plan.stages.empty() && outcome != RunOutcome::only_shown;
+  round.complete = outcome != RunOutcome::stopped;
   // A run that was killed has left its token.
   if (!runner.dry_run() && survey.exists && !members.has_invited()) members.withdraw_invitations();
   hooks.round_ended();
-  return {std::move(members.survey), std::move(plan), applied, outcome != RunOutcome::stopped,
-          std::move(warnings)};
+  round.survey = std::move(members.survey);
+  round.plan = std::move(plan);
+  return round;
 }
 
 std::string verdict_line(const CheckReport& check, bool after_changes) {
@@ -285,17 +323,32 @@ std::string next_command(const Json& kubeconfig, const ApplyRequest& request,
       file.command("status"));
 }
 
+/// A result without a name if none is wanted.
+Result save_own_access(const ApplyRequest& request, const MachinesFile& file,
+                       const std::string& leader, Executor& executor) {
+  if (!request.saves_kubeconfig) return {};
+  auto& fleet = executor.fleet();
+  auto saved = save_kubeconfig(request.kubeconfig, file, fleet, fleet.at(leader),
+                               executor.runner().observed());
+  executor.note_change(saved.change);
+  return std::move(saved.result);
+}
+
 /// Notes in the cluster that the file has been applied.
-void close_run(const MachinesFile& file, const Survey& survey, Fleet& fleet) {
+void close_run(const MachinesFile& file, const Round& round, Fleet& fleet, const Ports& ports) {
+  const auto& survey = round.survey;
   std::vector<MachineSpec> done;
   for (const auto& machine : survey.machines)
     if (machine.facts && !fleet.failure(machine.spec.name)) done.push_back(machine.spec);
   const auto saved = attempt([&] {
     Client api(fleet.at(survey.leader).api());
+    if (round.version) record_version(*round.version, api);
     save_setup_keys(file, api);
     record_machines(done, file, setup_checksum_key(api), api);
   });
   if (!saved) fleet.warn(survey.leader, "`config print machines` may be out of date: " + saved.why);
+  if (const auto settled = attempt([&] { settle_access(file, survey.leader, fleet, ports); }); !settled)
+    fleet.warn(survey.leader, "the users' bindings may be out of date: " + settled.why);
 }
 
 std::optional<Error> confirm_result(const ApplyRequest& request, MachinesFile& file,
@@ -334,6 +387,7 @@ void add_round(const ApplyRequest& request, Round& first, const Round& second,
   std::ranges::copy(second.survey.performed, std::back_inserter(first.survey.performed));
   first.applied |= second.applied;
   results = plan_results(request, first.survey, first.plan);
+  results.insert(results.end(), first.review.begin(), first.review.end());
   if (first.applied)
     for (auto& result : results) result.words.clear();
 }
@@ -371,8 +425,7 @@ std::optional<Error> plan_and_apply(const ApplyRequest& request, const ApplyHook
   auto round = run_round(request, hooks, file, executor);
   const auto leader = round.survey.leader;
   const bool has_run = round.complete && !runner.dry_run();
-  auto kubeconfig =
-      has_run ? save_kubeconfig(request.kubeconfig, file, fleet.at(leader), ports) : Result();
+  auto kubeconfig = has_run ? save_own_access(request, file, leader, executor) : Result();
   if (round.complete && fleet.admit_latecomers())
     add_round(request, round, run_round(request, hooks, file, executor), results);
   const bool finished = round.complete && round.applied;
@@ -386,7 +439,7 @@ std::optional<Error> plan_and_apply(const ApplyRequest& request, const ApplyHook
   }
   std::optional<Error> unfinished;
   if (has_run) {
-    close_run(file, round.survey, fleet);
+    close_run(file, round, fleet, ports);
     unfinished = confirm_result(request, file, executor, round.survey);
     close_recovery(round.survey, !check.error && !unfinished && fleet.failures().empty(), fleet);
     summary += advice_on_single_copy(file, round.survey);
@@ -395,10 +448,10 @@ std::optional<Error> plan_and_apply(const ApplyRequest& request, const ApplyHook
   const bool has_failed = check.error || unfinished || !fleet.failures().empty();
   auto warnings = warnings_result(fleet, round.warnings_of_checks);
   warnings.words = (round.applied && request.lists_warnings ? warnings.words : "") + summary;
-  if (has_run && !has_failed && !summary.empty())
+  if (!kubeconfig.name.empty() && !has_failed && !summary.empty())
     warnings.words += next_command(kubeconfig.value, request, file, ports);
   results.push_back(warnings);
-  if (has_run) results.push_back(kubeconfig);
+  if (!kubeconfig.name.empty()) results.push_back(kubeconfig);
   if (check.error && unfinished)
     std::ranges::copy(unfinished->findings, std::back_inserter(check.error->findings));
   return check.error ? check.error : unfinished;

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "machines/executor/executor.h"
+#include "phases/apply/review.h"
 #include "plan/machines/survey.h"
 #include "workflow/runner.h"
 
@@ -19,6 +20,8 @@ struct ApplyRequest {
   Ports* tools = nullptr;      ///< with `addons`: they run helm, also in a dry run
   bool diff = false;           ///< the plan shows fields and file contents
   bool lists_warnings = true;  ///< in its closing text; false: the progress has shown them
+  std::optional<ReviewChoices> review = {};  ///< nullopt for a restore, which has its own plan
+  bool saves_kubeconfig = true;
 };
 
 struct ApplyHooks {

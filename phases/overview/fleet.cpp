@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 
+#include "base/attempt.h"
 #include "base/json_in.h"
 #include "base/shell.h"
 #include "base/text.h"
@@ -482,10 +483,18 @@ Overview drift_overview(const MachinesFile& file, Fleet& fleet) {
   return overview;
 }
 
-Overview exec_overview(std::vector<std::string> argv, const MachinesFile& file, Fleet& fleet) {
+Overview exec_overview(std::vector<std::string> argv, const HistoryEntry& run,
+                       const MachinesFile& file, Fleet& fleet) {
   argv.insert(argv.begin(), {"env", "--chdir=/"});
   const auto answers = ask_all(file, fleet, [&](const MachineSpec&, Remote& remote) -> Json {
+    auto entry = run;
+    attempt([&] { remote.record(entry); });  // a full disk may be what the program is to fix
     const auto outcome = remote.run_program(argv);
+    entry.state = outcome.exit == 0 ? HistoryEntry::State::succeeded : HistoryEntry::State::failed;
+    attempt([&] {
+      entry.ended = std::max(remote.now(), entry.started);
+      remote.record(entry);
+    });
     return {{"exit", outcome.exit}, {"stdout", outcome.out}, {"stderr", outcome.err}};
   });
   Cells failed;

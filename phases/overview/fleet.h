@@ -34,8 +34,9 @@ Overview audit_overview(AuditShown shown, const std::string& fail_on, const Mach
                         Fleet& fleet);
 /// How each node differs from the cluster's stored configuration.
 Overview drift_overview(const MachinesFile& file, Fleet& fleet);
-/// Runs a program on every machine, without a shell.
-Overview exec_overview(std::vector<std::string> argv, const MachinesFile& file, Fleet& fleet);
+/// Runs a program on every machine, without a shell. Each gets `run` into its history.
+Overview exec_overview(std::vector<std::string> argv, const HistoryEntry& run,
+                       const MachinesFile& file, Fleet& fleet);
 /// Who has run what, with -f or on a node.
 Overview history_overview(const MachinesFile& file, Fleet& fleet);
 /// Deletes the cluster on every machine. The fleet has to be locked.

@@ -18,6 +18,7 @@
 #include "machines/transport/remote.h"
 #include "node/cluster_objects.h"
 #include "phases/reboot/obstacles.h"
+#include "phases/reboot/own_machine.h"
 #include "pki/digest.h"
 #include "workloads/replicas.h"
 
@@ -30,14 +31,26 @@ std::string boot_id(Remote& remote) {
   return std::string(trim(remote.read("/proc/sys/kernel/random/boot_id")));
 }
 
+/// Hooks and the user's command may have changed the machine since the plan was made.
+void refuse_new_obstacles(ActionRun& run) {
+  if (const auto found = reboot_obstacles(run.machine(), run.remote().facts().services, run.file);
+      !found.empty())
+    throw Error(found.front().what, found.front().remedy);
+}
+
+void run_users_command(const std::string& command, ActionRun& run) {
+  // needrestart would restart the very service that runs the command.
+  if (!command.empty())
+    run.remote().step_of_program("run the command",
+                                 {"env", "--chdir=/", "DEBIAN_FRONTEND=noninteractive",
+                                  "NEEDRESTART_SUSPEND=1", "sh", "-c", command});
+}
+
 /// Returns the new boot ID.
 std::string reboot(ActionRun& run) {
   const auto& name = run.action.machine;
   auto* remote = &run.remote();
-  // Hooks and the user's command may have changed the machine since the plan was made.
-  if (const auto found = reboot_obstacles(run.machine(), remote->facts().services, run.file);
-      !found.empty())
-    throw Error(found.front().what, found.front().remedy);
+  refuse_new_obstacles(run);
   const auto before = boot_id(*remote);
   if (run.machine().spec.control_plane) remote->prepare_reboot();
   // The connection may end before the response.
@@ -105,7 +118,7 @@ std::vector<DueStep> due_reboots(const RebootOptions& options,
   std::vector<DueStep> due;
   for (const auto* machine : reached_machines(now.survey)) {
     const auto& name = machine->spec.name;
-    if (left_out.contains(name)) continue;
+    if (left_out.contains(name) || name == options.own_machine) continue;
     const bool has_rebooted = std::ranges::any_of(now.survey.performed, [&](const auto& each) {
       return each.machine == name && value_in(each.output, "/rebooted") == true;
     });
@@ -130,11 +143,7 @@ std::vector<DueStep> due_reboots(const RebootOptions& options,
 
 void RebootMachine::run(ActionRun& run) const {
   const auto& name = run.action.machine;
-  // needrestart would restart the very service that runs the command.
-  if (!command.empty())
-    run.remote().step_of_program("run the command",
-                                 {"env", "--chdir=/", "DEBIAN_FRONTEND=noninteractive",
-                                  "NEEDRESTART_SUSPEND=1", "sh", "-c", command});
+  run_users_command(command, run);
   const bool reboots = !if_needed || run.remote().facts().needs_reboot;
   if (reboots) run.before = ready_containers(run);
   run.output = {{"rebooted", reboots}, {"bootID", reboots ? reboot(run) : boot_id(run.remote())}};
@@ -147,8 +156,35 @@ void RebootMachine::run(ActionRun& run) const {
 
 NotYet RebootMachine::missing(ActionRun& run) const { return stale_report(run.node(), run); }
 
-void reboot_machines(const RebootOptions& options, Executor& executor, Members& members) {
+void PrepareOwnReboot::run(ActionRun& run) const {
+  const auto& name = run.action.machine;
+  run_users_command(command, run);
+  const bool reboots = !if_needed || run.remote().facts().needs_reboot;
+  run.output = {{"follows", reboots}};
+  const bool has_hooks = std::ranges::any_of(run.file.setup.hooks, [&](const Hook& hook) {
+    return hook.moment == Hook::Moment::after_ready && std::ranges::count(hook.machines, name) > 0;
+  });
+  if (has_hooks) {
+    run.maintenance.note_hooks_due(name, true);
+    run.warn("its afterReady hooks are left to the next run: " + run.file.command("apply"));
+  }
+  if (!reboots) {
+    run.maintenance.end(name, has_hooks);
+    return run.maintenance.await_workloads(name);
+  }
+  refuse_new_obstacles(run);
+  run.step(node_command::uncordon_at_boot());
+}
+
+NotYet PrepareOwnReboot::missing(ActionRun& run) const {
+  if (run.output.at("follows") != true) return std::nullopt;
+  const auto enabled = run.remote().run_program({"systemctl", "is-enabled", "kcluster-uncordon"});
+  return unless(enabled.exit == 0, "nothing would uncordon it after the boot");
+}
+
+void reboot_machines(RebootOptions options, Executor& executor, Members& members) {
   members.read_nodes();
+  options.own_machine = own_machine(members);
   const auto request = request_of(options);
   const auto done = rebooted_before(request, members);
   refuse_lasting_outage(plan_reboot(members.survey, options, done, members.left_out), members);
@@ -170,11 +206,17 @@ void reboot_machines(const RebootOptions& options, Executor& executor, Members& 
                            std::bind_front(due_reboots, options, members.left_out)};
   executor.run({.plan = plan, .closing = closing, .checkpoint = checkpoint}, members);
   if (!has_ended) return;
-  const auto count = std::ranges::count_if(
-      members.survey.performed,
-      [](const PerformedAction& each) { return value_in(each.output, "/rebooted") == true; });
-  std::ranges::find(members.here.report.results, "performed", &Result::name)->words =
-      fmt::format("rebooted {} of {} machines\n", count, members.file.machines.size());
+  const auto count_of = [&](const char* key) {
+    return std::ranges::count_if(members.survey.performed, [&](const PerformedAction& each) {
+      return value_in(each.output, key) == true;
+    });
+  };
+  auto& words = std::ranges::find(members.here.report.results, "performed", &Result::name)->words;
+  words = fmt::format("rebooted {} of {} machines\n", count_of("/rebooted"),
+                      members.file.machines.size());
+  if (count_of("/follows") == 0) return;
+  reboot_in_a_moment(options.own_machine, members);
+  words += "this machine reboots in a moment, and uncordons itself once it is ready\n";
 }
 
 }  // namespace kcluster

@@ -6,6 +6,6 @@ namespace kcluster {
 
 /// `kcluster reboot`. Repeated within a day of an interruption, it skips the machines that are
 /// done.
-void reboot_machines(const RebootOptions& options, Executor& executor, Members& members);
+void reboot_machines(RebootOptions options, Executor& executor, Members& members);
 
 }  // namespace kcluster

@@ -13,6 +13,7 @@
 #include "kubernetes/nodes.h"
 #include "kubernetes/services.h"
 #include "manifest/static_pod.h"
+#include "node/access_keeper.h"
 #include "node/advance.h"
 #include "node/api.h"
 #include "node/endpoint/api_balancer.h"
@@ -274,6 +275,7 @@ void approve_serving_certificates(const Plan& plan, Ports& ports) {
 
 void publish(const Plan& plan, Ports& ports) {
   auto api = admin(plan, ports);
+  restore_access(api, true, ports);
   publish_control_plane(plan.api, plan.begun.spec.id, ports.files, api, ports.clock, ports.tell);
 }
 

@@ -4,6 +4,7 @@
 #include "base/error.h"
 #include "kube/manifest_folder.h"
 #include "kubernetes/paths.h"
+#include "node/access_keeper.h"
 #include "node/api.h"
 #include "node/endpoint/virtual_ip.h"
 #include "node/rest.h"
@@ -51,6 +52,7 @@ const Files* archived(const EtcdRestorePlan& plan) {
 
 void publish(const EtcdRestorePlan& plan, Ports& ports) {
   auto api = admin_client(plan.api, ports.files, ports.http, ports.clock);
+  restore_access(api, member_names(plan.spec.members).front() == plan.name, ports);
   publish_control_plane(plan.api, plan.spec.id, ports.files, api, ports.clock, ports.tell);
 }
 

@@ -21,6 +21,7 @@
 #include "manifest/template.h"
 #include "node/api.h"
 #include "node/api_shutdown.h"
+#include "node/certs/personal_certificate.h"
 #include "node/endpoint/virtual_ip.h"
 #include "node/etcd/spare.h"
 #include "node/rest.h"
@@ -237,6 +238,11 @@ class NodeAgent : public Agent {
 
   void kubelet_certificate(const agent::KubeletCertificate& certificate) {
     replace_kubelet_certificate(certificate.chain, Secret(certificate.key), ports_);
+  }
+
+  std::string sign_personal(const agent::SignRequest& wanted) {
+    return sign_personal_certificate(wanted.request, Seconds(wanted.seconds), ports_.files,
+                                     ports_.clock.now());
   }
 
   agent::Identity identity(const Nothing&) {
@@ -614,6 +620,7 @@ const NodeAgent::Routes NodeAgent::kRoutes = {
     route(agent::export_cas, &NodeAgent::export_cas),
     route(agent::import_cas, &NodeAgent::import_cas),
     route(agent::replace_kubelet_certificate, &NodeAgent::kubelet_certificate),
+    route(agent::sign_personal, &NodeAgent::sign_personal),
     route(agent::etcd_members, &NodeAgent::etcd_members),
     route(agent::etcd_data, &NodeAgent::etcd_data),
     route(agent::etcd_revision, &NodeAgent::etcd_revision),

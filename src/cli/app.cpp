@@ -70,7 +70,7 @@ constexpr Command kCommands[] = {
     {"api-balancer", "manage this node's balancer for the API servers", add_api_balancer, kMaintain},
     {"certs", "check and renew certificates, rotate CAs", add_certs, kSecure},
     {"token", "manage bootstrap tokens", add_token, kSecure},
-    {"kubeconfig", "create kubeconfigs for users", add_kubeconfig_files, kSecure},
+    {"kubeconfig", "create, list and revoke the kubeconfigs of users", add_kubeconfig_files, kSecure},
     {"encryption", "encrypt Secrets at rest, on all control planes", add_encryption, kSecure},
     {"audit", "check this node and its cluster against the CIS benchmark", add_audit, kSecure},
     {"config", "generate, print, check and revert configuration files", add_config, kOther},

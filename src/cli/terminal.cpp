@@ -10,6 +10,7 @@
 
 #include "base/program.h"
 #include "base/text.h"
+#include "report/fit_text.h"
 #include "report/printable.h"
 
 namespace kcluster {
@@ -103,7 +104,9 @@ TerminalSize terminal_size(std::FILE* stream) {
 }
 
 std::size_t table_width() {
-  return ::isatty(STDOUT_FILENO) != 0 ? terminal_size(stdout).columns : 0;
+  if (::isatty(STDOUT_FILENO) != 0) return terminal_size(stdout).columns;
+  const char* wanted = ::secure_getenv("KCLUSTER_COLUMNS");
+  return wanted == nullptr ? 0 : std::strtoul(wanted, nullptr, 10);
 }
 
 std::string fit_to_row(std::string_view text, const TerminalSize& size) {
@@ -132,7 +135,9 @@ void print_data(std::string_view data) {
 
 void print_text(std::string_view text, std::FILE* stream) {
   clear_live_line();
-  const auto shown = shows_colors(stream) ? with_colors(printable(text)) : printable(text);
+  auto shown = printable(text);
+  if (stream == stdout && !called_as_kubeadm()) shown = fit_text(shown, table_width());
+  if (shows_colors(stream)) shown = with_colors(shown);
   // Output that is lost is a failure, but a closed stderr must not stop a change halfway.
   if (stream == stderr)
     std::fwrite(shown.data(), 1, shown.size(), stream);

@@ -13,7 +13,8 @@ struct TerminalSize {
 /// The defaults if the stream is no terminal.
 TerminalSize terminal_size(std::FILE* stream);
 
-/// The width of the terminal on stdout. It is 0 for a pipe, whose reader expects whole rows.
+/// The width of the terminal on stdout. For a pipe, whose reader expects whole rows, it is
+/// $KCLUSTER_COLUMNS or 0.
 std::size_t table_width();
 
 /// The text's first line, cut so that the cursor stays in its row.
@@ -28,7 +29,7 @@ void clear_live_line();
 /// so "healthy" in "did not become healthy" stays as it is.
 std::string with_colors(std::string_view text);
 
-/// Writes text for people. It has colors on a terminal, unless NO_COLOR is set, TERM is "dumb", or
+/// Writes text for people, with tables fitted to table_width(). It has colors on a terminal, unless NO_COLOR is set, TERM is "dumb", or
 /// the program is called as kubeadm.
 /// Text from machines, pods and archives cannot send commands to the terminal through it.
 void print_text(std::string_view text, std::FILE* stream = stdout);

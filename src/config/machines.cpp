@@ -78,6 +78,7 @@ class Decoder : MachinesReader {
     decode_downloads(yaml_, file_, faults_);
     decode_addons(yaml_, file_, faults_);
     decode_monitor(yaml_, file_, faults_);
+    decode_users(yaml_, file_, faults_);
     take::boolean(yaml_.root, "drainForPatches", file_.drains_for_patches);
     take::boolean(yaml_.root, "renewCertificates", file_.renews_certificates);
     take::boolean(yaml_.root, "encryptSecrets", file_.encrypts_secrets);
@@ -85,7 +86,7 @@ class Decoder : MachinesReader {
     if (!file_.is_hardened && !at("/profile").empty())
       invalid("/profile", "profile", "use hardened, or remove the key");
     for (const auto* key : {"registries", "proxy", "files", "kubelet", "addons", "hooks",
-                            "containerdVersion", "packages", "sysctls", "kernelModules"})
+                            "containerdVersion", "packages", "sysctls", "kernelModules", "users"})
       if (const auto& value = take::child(yaml_.root, key); !value.empty())
         file_.setup.written[key] = value;
   }
@@ -501,11 +502,15 @@ bool has_machines(std::string_view source_text, std::string_view source) {
 MachinesFile load_machines(std::string_view source_text, const std::string& source) {
   refuse_file_of_other_tool(source_text, source);
   auto documents = read_yaml(source_text, source);
+  std::string content;
+  for (const auto& each : documents)
+    content += each.root.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n";
   std::erase_if(documents, std::not_fn(is_machines));
   if (documents.size() != 1)
     throw Error(source + " must contain exactly one Machines document", kExample, Exit::usage);
   MachinesFile file;
   file.source = source;
+  file.content = std::make_shared<const Secret>(std::move(content));
   Faults faults(source);
   take_scalars_as_written(machines_kind(), documents.front());
   Decoder(documents.front(), file, faults).decode();

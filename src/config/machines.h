@@ -12,6 +12,7 @@
 #include "config/machine_setup.h"
 #include "config/pod_network.h"
 #include "config/types.h"
+#include "kubernetes/user_grant.h"
 
 namespace kcluster {
 
@@ -113,6 +114,9 @@ struct MachinesFile {
   std::optional<bool> renews_certificates;  ///< nullopt: the timer stays as it is
   std::optional<bool> monitors;  ///< nullopt: a new cluster gets the timer, and `notify` needs it
   std::optional<NotifySettings> notify;
+  UserGrants users;
+  /// All its documents without comments and layout, by which a cluster knows it again.
+  std::shared_ptr<const Secret> content;
   bool drains_for_patches = true;
   bool is_hardened = false;
   MachineSetup setup;

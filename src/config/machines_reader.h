@@ -40,6 +40,7 @@ void decode_node_files(const YamlDocument& yaml, MachinesFile& file, Faults& fau
 void decode_system(const YamlDocument& yaml, MachinesFile& file, Faults& faults);
 /// `monitor` and `notify`.
 void decode_monitor(const YamlDocument& yaml, MachinesFile& file, Faults& faults);
+void decode_users(const YamlDocument& yaml, MachinesFile& file, Faults& faults);
 void decode_addons(const YamlDocument& yaml, MachinesFile& file, Faults& faults);
 
 }  // namespace kcluster

@@ -72,6 +72,11 @@ constexpr Field kBackup[] = {
     {"encrypt", boolean, {}, "false allows unencrypted uploads"},
     {"drill", boolean, {}, "test each new backup by restoring it into a temporary etcd"},
 };
+constexpr Field kUser[] = {
+    {"name", text, {}, "the name that the audit log shows"},
+    {"role", text, {}, "`view`, `edit`, `admin`, `cluster-admin` or another ClusterRole"},
+    {"namespaces", text_or_texts, {}, "where the role holds; default: in the whole cluster"},
+};
 constexpr Field kNotify[] = {
     {"url", text, {}, "URL that gets each message, such as a Slack webhook or an ntfy topic"},
     {"urlFile", text, {}, "file that contains that URL, which is a secret"},
@@ -278,6 +283,7 @@ constexpr Field kMachinesFile[] = {
      {},
      "whether a timer on each control plane tracks how disks and etcd grow, and defragments etcd; "
      "default: true for a new cluster and with `notify`, else as it is"},
+    {"users", objects, kUser, "who may get a kubeconfig; removing a user ends their access"},
     {"notify", object, kNotify, "where messages go when a finding appears or is gone"},
     {"profile", text, {}, "`hardened` applies the same settings as `init --profile hardened`"},
     {"packages", texts, {}, "further apt packages for every machine, such as nfs-common"},

@@ -20,8 +20,13 @@ bool has(std::string_view line, std::string_view mark) {
   return true;
 }
 
+/// A server logs these for any client with a bad certificate, as for a pod that has the old CA.
+bool is_about_client(const std::string& line) {
+  return has(line, "TLS handshake error from") || has(line, "Unable to authenticate the request");
+}
+
 bool shows(const CauseRow& row, const std::string& line) {
-  return std::any_of(row.marks.begin(), row.marks.end(),
+  return !is_about_client(line) && std::any_of(row.marks.begin(), row.marks.end(),
                      [&](std::string_view mark) { return has(line, mark); });
 }
 

@@ -164,6 +164,12 @@ bool has_own_entry(const Json& document, const Kubeconfig& cluster, const Cluste
   return !own_name(document, cluster, origin).empty();
 }
 
+Json own_entry_user(Json document, const Kubeconfig& cluster, const ClusterOrigin& origin) {
+  const auto name = own_name(document, cluster, origin);
+  const auto* user = name.empty() ? nullptr : find_entry(document["users"], name);
+  return user == nullptr ? Json() : value_in(*user, "/user");
+}
+
 std::string merge_kubeconfig(Json& document, const Kubeconfig& added, const ClusterOrigin& origin,
                              const std::vector<Json>& others) {
   auto all = others;

@@ -22,6 +22,9 @@ struct ClusterOrigin {
 /// the same address. A restored cluster with another file and another address is another one.
 bool has_own_entry(const Json& document, const Kubeconfig& cluster, const ClusterOrigin& origin);
 
+/// The user of that entry, as a kubeconfig has it; null: there is none.
+Json own_entry_user(Json document, const Kubeconfig& cluster, const ClusterOrigin& origin);
+
 /// Adds the cluster, its user and a context under one name, and returns it: the cluster's, with a
 /// number if that is taken. Only its own entries are ever replaced. It becomes the current context
 /// if there is none, unless it is a rehearsal. `others` are the documents that kubectl merges with

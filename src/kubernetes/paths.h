@@ -68,6 +68,8 @@ inline constexpr const char* own_backups = "/var/lib/kcluster/backups";
 inline constexpr const char* backup_due = "/var/lib/kcluster/backup-due";
 /// A note for each timer whose last run has failed (status/timer_results.h).
 inline constexpr const char* timer_failures = "/var/lib/kcluster/timer-failures";
+/// This control plane's copy of who has access (kube/access/access_list.h). No backup has it.
+inline constexpr const char* access_list = "/var/lib/kcluster/access.json";
 /// The monitor's settings, which contain secret URLs, and what it remembers; 0700.
 inline constexpr const char* monitor = "/var/lib/kcluster/monitor";
 /// The copy of kcluster that a command with -f has sent, and the files that are on their way.

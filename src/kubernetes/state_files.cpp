@@ -51,6 +51,7 @@ constexpr StateFile kFiles[] = {
     {"backup-conflict", "status"},
     {"timer-failures", "status"},
     {"monitor", "status"},
+    {"access.json", "etcd restore"},
     {"backup-due", "etcd backup"},
     {"backup-timer", "etcd backup"},
     {"virtual-ip.json", "virtual-ip", stops_service},

@@ -102,6 +102,10 @@ std::string monitor_service(const std::vector<std::string>& command) {
   return service("monitor.service", command);
 }
 
+std::string uncordon_service(const std::vector<std::string>& command) {
+  return service("uncordon.service", command);
+}
+
 std::string metrics_service(const std::vector<std::string>& command) {
   return service("metrics.service", command);
 }

@@ -50,6 +50,7 @@ std::string keeper_service(const std::string& program);
 
 /// The service that writes the metrics for node_exporter: it runs those words.
 std::string metrics_service(const std::vector<std::string>& command);
+std::string uncordon_service(const std::vector<std::string>& command);
 std::string monitor_service(const std::vector<std::string>& command);
 
 }  // namespace kcluster

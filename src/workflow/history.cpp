@@ -45,7 +45,8 @@ void write_entry(const Path& file, const HistoryEntry& entry, Files& files) {
 bool is_alive(const HistoryEntry& entry, const Files& files) {
   const auto text =
       attempt([&] { return files.read(fmt::format("/proc/{}/cmdline", entry.pid)).value_or(""); });
-  const auto word = entry.is_fleet_run() ? "agent" : split(entry.command, ' ').back();
+  const bool is_remote = entry.is_fleet_run() || entry.command == "kcluster exec";
+  const auto word = is_remote ? "agent" : split(entry.command, ' ').back();
   return text && std::ranges::count(split(*text, '\0'), word) > 0;
 }
 
@@ -73,7 +74,8 @@ Json history_document(const HistoryEntry& entry) {
           {"phase", entry.phase},
           {"invalidates", entry.invalidates},
           {"by", entry.by},
-          {"partOf", entry.part_of}};
+          {"partOf", entry.part_of},
+          {"changes", entry.changes}};
 }
 
 std::optional<HistoryEntry> parse_history_entry(const Json& document) {
@@ -91,6 +93,8 @@ std::optional<HistoryEntry> parse_history_entry(const Json& document) {
                      .part_of = string_in(document, "/partOf")};
   for (const auto& id : list_in(document, "/invalidates"))
     if (id.is_string()) entry.invalidates.push_back(id.get<std::string>());
+  for (const auto& change : list_in(document, "/changes"))
+    entry.changes.push_back(string_in(change, ""));
   return entry;
 }
 

@@ -28,6 +28,7 @@ struct HistoryEntry {
   std::vector<std::string> invalidates;
   std::string by = {};       ///< the user; for a command with -f, "USER@HOST"
   std::string part_of = {};  ///< the command with -f that started it, and by whom
+  std::vector<std::string> changes = {};  ///< what it has changed, one to a line
 
   /// Whether it stands for a whole command with -f.
   bool is_fleet_run() const { return command.ends_with(" -f"); }

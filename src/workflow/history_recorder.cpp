@@ -33,6 +33,11 @@ void HistoryRecorder::set_phase(const std::string& phase) {
   if (!file_.empty() && group(previous) != group(phase)) try_save();
 }
 
+void HistoryRecorder::note_change(const std::string& text) {
+  const std::lock_guard guard(mutex_);
+  entry_.changes.push_back(text);
+}
+
 void HistoryRecorder::invalidate(const std::vector<std::string>& ids) {
   const std::lock_guard guard(mutex_);
   begun_ = true;

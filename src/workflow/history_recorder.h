@@ -16,6 +16,7 @@ class HistoryRecorder {
   /// Appends the entry. Only the first call counts.
   void begin();
   void set_phase(const std::string& phase);
+  void note_change(const std::string& text);
   void invalidate(const std::vector<std::string>& ids);
   /// Does nothing for a command that never began to change anything.
   void end(HistoryEntry::State state);

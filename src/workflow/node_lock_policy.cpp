@@ -30,6 +30,7 @@ constexpr NodeLockPolicy kPolicies[] = {
     {"certs approve-serving", kAMoment, By::first_change, false},  // joining kubelets wait for it
     {"etcd undelete", kAMoment, By::first_change, false},
     {"expire-volumes", kAMoment, By::first_change, false},  // a disk fills during an upgrade, too
+    {"kubeconfig", kAMoment, By::itself},  // a revocation must not wait for an upgrade
     {"token", kAMoment, By::first_change, false},
 };
 

@@ -201,6 +201,11 @@ void Runner::record_phase(const std::string& name) {
   record_change();
 }
 
+void Runner::note_change(const std::string& text) {
+  state_->history.note_change(text);
+  record_change();
+}
+
 void Runner::run_phases(std::span<const Step> steps, const Transaction& transaction) {
   const auto& options = transaction.options;
   std::vector<Step> shown;

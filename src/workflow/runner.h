@@ -117,6 +117,8 @@ class Runner {
   /// The same as record_change(), for a phase that no journal records.
   void record_phase(const std::string& name);
 
+  /// The same, with a line for the history that says what has changed.
+  void note_change(const std::string& text);
   /// The command succeeds only on a node that works, so it may begin the record of healthy files.
   void vouch_for_node();
   /// What the command writes stays out of that record, as an edit by hand does.

@@ -7,6 +7,7 @@
 #include "phases/addons/plan/fleet.h"
 #include "phases/apply/plan/firewall.h"
 #include "phases/apply/plan/network_move.h"
+#include "phases/apply/plan/users.h"
 #include "phases/backup/plan/fleet.h"
 #include "phases/certs/plan/timers.h"
 #include "phases/encryption/plan/fleet.h"
@@ -102,6 +103,7 @@ FleetPlan plan_apply(const MachinesFile& file, const Survey& survey, const Apply
 
   auto plan = plan_with_drains(choices.drain);
   plan.unmanaged = unmanaged_nodes(file, survey);
+  if (survey.exists) add_access_changes(survey, plan);  // a revocation waits for nothing
   // An upgrade through several minor versions only begins if nothing is missing for any of them.
   plan.add_for_each(
       {.essential = upgrade.spans_several_minors()}, survey,
@@ -127,6 +129,7 @@ FleetPlan plan_apply(const MachinesFile& file, const Survey& survey, const Apply
   add_encryption_change(survey, plan);
   add_joins(file, survey, plan);
   add_work_on_nodes(file, survey, plan);
+  if (!survey.exists) add_access_changes(survey, plan);
   add_addons(survey, plan);
   add_removals(unlisted, file, survey, choices, plan);
   if (kube_proxy_waits) add_kube_proxy_changes(file, survey, plan);  // those nodes are gone now

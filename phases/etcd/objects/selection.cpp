@@ -8,6 +8,7 @@
 #include "base/error.h"
 #include "base/json_in.h"
 #include "base/text.h"
+#include "kube/access/bindings.h"
 #include "phases/backup/copy/stored_kinds.h"
 #include "phases/etcd/objects/listing.h"
 #include "phases/etcd/objects/relations.h"
@@ -333,7 +334,16 @@ class Selector {
 
 std::vector<SavedObject> select_objects(const ObjectSelection& selection, const Client& copy,
                                         const Tell& sink) {
-  return Selector(selection, copy, sink).select();
+  auto objects = Selector(selection, copy, sink).select();
+  const auto gives_access = [](const SavedObject& each) {
+    return (each.kind().ends_with("RoleBinding") && !credential_of(each.object).empty()) ||
+           (each.kind() == "ConfigMap" && each.space() == "kube-system" && each.name() == kAccessMap);
+  };
+  if (selection.with_related && std::erase_if(objects, gives_access) > 0)
+    tell(sink, {Event::Kind::warning, "",
+                "the bindings of kcluster's users are left out, because some may be revoked; "
+                "`kcluster apply` creates the valid ones"});
+  return objects;
 }
 
 }  // namespace kcluster

@@ -11,7 +11,7 @@ FleetPlan plan_reboot(const Survey& survey, const RebootOptions& options,
   auto plan = plan_with_drains(options.drain);
   const auto summary = std::string("drain, ") + (options.run.empty() ? "" : "run the command, ") +
                        (options.if_needed ? "reboot if needed" : "reboot");
-  FleetStage reboots{.essential = true};
+  FleetStage reboots{.essential = true}, own{.essential = true};
   for (const auto& machine : survey.machines) {
     const auto& name = machine.spec.name;
     const bool idle =
@@ -24,6 +24,13 @@ FleetPlan plan_reboot(const Survey& survey, const RebootOptions& options,
       plan.remarks.emplace_back(name, "nothing: the interrupted run has done it");
     else if (idle && !is_in_maintenance(survey, name))
       plan.remarks.emplace_back(name, "nothing: it needs no reboot");
+    else if (name == options.own_machine)
+      own.lanes = {{{.machine = name,
+                     .summary = summary + "; it runs this command, so it comes last",
+                     .work = PrepareOwnReboot{options.if_needed, options.run},
+                     .drains = true,
+                     .stops_machine = true,
+                     .stays_drained = true}}};
     else
       reboots.lanes.push_back({{.machine = name,
                                 .summary = summary,
@@ -32,9 +39,10 @@ FleetPlan plan_reboot(const Survey& survey, const RebootOptions& options,
                                 .stops_machine = true}});
   }
   plan.summary = "no machine needs a reboot";
-  if (reboots.lanes.empty() && done.empty()) return plan;
+  if (reboots.lanes.empty() && own.lanes.empty() && done.empty()) return plan;
   if (done.empty()) plan.add({.checkpoint = kRebootBegins});
   plan.add_rolling(reboots, survey, options.drain.batch);
+  plan.add(own);
   plan.add({.checkpoint = kRebootEnds});
   plan.summary.clear();  // only the run can tell how many have rebooted
   plan.question = survey.control_planes().size() > 2

@@ -12,6 +12,7 @@ struct RebootOptions {
   DrainChoices drain;
   bool if_needed = false;
   std::string run;  ///< a shell command for each drained machine, before its reboot
+  std::string own_machine = {};  ///< that runs this command; "": none of the file's does
 };
 
 inline constexpr const char *kRebootBegins = "begin", *kRebootEnds = "end";  ///< checkpoints
@@ -20,6 +21,15 @@ inline constexpr const char *kRebootBegins = "begin", *kRebootEnds = "end";  ///
 struct RebootMachine {
   bool if_needed = false;
   std::string command;  ///< as RebootOptions::run
+  void run(ActionRun& run) const;
+  NotYet missing(ActionRun& run) const;
+};
+
+/// For the machine that runs the command, and can only reboot once that has ended. Its output says
+/// whether the reboot "follows".
+struct PrepareOwnReboot {
+  bool if_needed = false;
+  std::string command;
   void run(ActionRun& run) const;
   NotYet missing(ActionRun& run) const;
 };

@@ -65,14 +65,18 @@ std::string outage(const NodeChange& change, std::size_t control_planes) {
 
 }  // namespace
 
+std::string setting_line(const Json& change) {
+  return fmt::format("{}: {} -> {}", string_in(change, "/key"),
+                     value_text(value_in(change, "/from")), value_text(value_in(change, "/to")));
+}
+
 Result settings_result(std::span<const SettingChange> changes) {
-  Json list = Json::array();
-  Rows rows{{"SETTING", "FROM", "TO"}};
+  Result result{"settings", Json::array(), changes.empty() ? "" : "settings that change:\n"};
   for (const auto& [key, from, to] : changes) {
-    list.push_back({{"key", key}, {"from", shown(key, from)}, {"to", shown(key, to)}});
-    rows.push_back({key, value_text(shown(key, from)), value_text(shown(key, to))});
+    result.value.push_back({{"key", key}, {"from", shown(key, from)}, {"to", shown(key, to)}});
+    result.words += "  " + setting_line(result.value.back()) + "\n";
   }
-  return {"settings", list, changes.empty() ? "" : columns(rows)};
+  return result;
 }
 
 Result node_settings_result(const std::map<std::string, std::vector<SettingChange>>& by_node) {
@@ -82,23 +86,22 @@ Result node_settings_result(const std::map<std::string, std::vector<SettingChang
 }
 
 std::string fleet_settings_text(const Json& stored, const Json& by_node) {
-  const auto cells = [](const Json& each) {
-    return std::vector{string_in(each, "/key"), value_text(value_in(each, "/from")),
-                       value_text(value_in(each, "/to"))};
-  };
-  std::map<std::vector<std::string>, std::vector<std::string>> machines;
+  std::map<std::string, std::vector<std::string>> machines;
   std::set<std::string> on_nodes;
   for (const auto& [node, changes] : by_node.items())
     for (const auto& each : changes) {
-      machines[cells(each)].push_back(node);
+      machines[setting_line(each)].push_back(node);
       on_nodes.insert(string_in(each, "/key"));
     }
   for (const auto& each : stored)
-    if (!on_nodes.contains(string_in(each, "/key"))) machines[cells(each)];
-  Rows rows{{"SETTING", "FROM", "TO", "MACHINES"}};
-  for (const auto& [row, nodes] : machines)
-    rows.emplace_back(row).push_back(nodes.empty() ? "none; it is only stored" : few_names(nodes));
-  return machines.empty() ? "" : columns(rows);
+    if (!on_nodes.contains(string_in(each, "/key"))) machines[setting_line(each)];
+  std::map<std::vector<std::string>, std::string> lines;
+  for (const auto& [line, nodes] : machines) lines[nodes] += "  " + line + "\n";
+  std::string text;
+  for (const auto& [nodes, own] : lines)
+    text += (nodes.empty() ? "settings that are only stored" : "settings that change on " + few_names(nodes)) +
+            ":\n" + own;
+  return text;
 }
 
 std::string stale_words(const SettingChange& change, const std::string& runner) {

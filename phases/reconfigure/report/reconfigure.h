@@ -11,6 +11,9 @@
 
 namespace kcluster {
 
+/// "KEY: FROM -> TO", for an item of settings_result()'s value.
+std::string setting_line(const Json& change);
+
 /// "settings": each with its old and new value; secrets are masked.
 Result settings_result(std::span<const SettingChange> changes);
 

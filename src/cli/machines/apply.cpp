@@ -34,7 +34,8 @@ namespace {
 
 struct ApplyOptions : ApplyRequest {
   std::optional<bool> drains_for_patches;
-  bool prune_all = false, exit_code = false;
+  bool prune_all = false, exit_code = false, no_kubeconfig = false;
+  ReviewChoices reviewed;
 };
 
 /// 1 to 3 are taken by failures.
@@ -69,6 +70,9 @@ void run_apply(const Globals& globals, const MachinesOptions& machines, ApplyOpt
     throw Error("--exit-code is only for a dry run", "add --dry-run", Exit::usage);
   refuse_excepted_control_planes(driver.file, machines);
   if (options.drains_for_patches) driver.file.drains_for_patches = *options.drains_for_patches;
+  options.reviewed.asks_nobody = machines.yes;
+  options.review = options.reviewed;
+  options.saves_kubeconfig = !options.no_kubeconfig;
   options.choices.prune |= options.prune_all;
   options.choices.addons.prune |= options.prune_all;
   auto tools = driver.runner.ports_for_tools();
@@ -100,6 +104,20 @@ void run_apply(const Globals& globals, const MachinesOptions& machines, ApplyOpt
   }
   driver.require_no_failure();
   if (options.exit_code) exit_if_changes_are_pending(report);
+}
+
+void add_team_flags(CLI::App& command, ApplyOptions& options) {
+  command
+      .add_option("--plan", options.reviewed.fingerprint,
+                  "refuse any plan but the one with this fingerprint, which --dry-run prints")
+      ->type_name("FINGERPRINT");
+  command.add_flag("--on-purpose", options.reviewed.is_on_purpose,
+                   "also apply a file that is older than the cluster's, switches a protection off, "
+                   "or renames the cluster");
+  command.add_option("--kubeconfig", options.kubeconfig,
+                     "kubeconfig to add the cluster to; default: $KUBECONFIG, ~/.kube/config");
+  command.add_flag("--no-kubeconfig", options.no_kubeconfig, "issue no credential, as for a CI job")
+      ->excludes("--kubeconfig");
 }
 
 void print_machines(const Globals& globals) {
@@ -162,8 +180,7 @@ void add_apply(CLI::App& command, Session& session) {
   command.add_flag("--skip-check", options->skip_check, "do not end with kcluster check");
   add_drain_choices(command, options->choices.drain);
   add_selection(command, *machines, "workers");
-  command.add_option("--kubeconfig", options->kubeconfig,
-                     "kubeconfig to add the cluster to; default: $KUBECONFIG, ~/.kube/config");
+  add_team_flags(command, *options);
   add_output(command, session.globals);
   runs(command, session,
        [&session, machines, options] { run_apply(session.globals, *machines, *options); });

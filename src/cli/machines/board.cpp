@@ -27,7 +27,7 @@ std::string line_of(const std::string& machine, const std::string& words) {
 
 }  // namespace
 
-Board::Board(Progress progress, int verbosity) : progress_(progress), verbosity_(verbosity) {
+Board::Board(Progress progress, int verbosity, std::stop_token interrupt) : progress_(progress), verbosity_(verbosity), interrupt_(std::move(interrupt)) {
   if (progress == Progress::live)
     ticker_ = std::jthread([this](const std::stop_token& stop) { tick(stop); });
 }
@@ -105,7 +105,7 @@ void Board::update(const std::string& machine, const Json& event) {
     return kind == "warning" ? warn(machine, words) : say(machine, words);
   }
   if (kind == "began" && holds_warnings_) print_warnings();
-  if (kind != "began" && kind != "ended" && kind != "failed") return;
+  if (kind != "began" && kind != "ended" && kind != "failed" && kind != "interrupted") return;
   auto& line = lines_[machine];
   if (!subject.empty()) {
     line.detail = "[" + subject + "]";
@@ -115,14 +115,18 @@ void Board::update(const std::string& machine, const Json& event) {
     print(text);
   } else {
     line.running = false;
-    line.detail = fmt::format("{} ({:.1f} s)", kind == "ended" ? "done" : "failed",
-                              seconds_since(line.began));
+    const auto* ending = kind == "ended" ? "done" : kind == "failed" ? "failed" : "no longer watched";
+    line.detail = fmt::format("{} ({:.1f} s)", ending, seconds_since(line.began));
     print(line.detail);
   }
 }
 
 void Board::show(const std::string& machine, Json event) {
   const std::lock_guard held(lock_);
+  // Ctrl-C also reaches ssh, whose end looks like a failure of the machine.
+  if (interrupt_.stop_requested() && string_in(event, "/event") == "failed" &&
+      string_in(event, "/subject").empty())
+    event["event"] = "interrupted";
   update(machine, event);
   event["machine"] = machine;
   if (progress_ == Progress::json) print_text(json_text(event) + "\n", stderr);

@@ -17,7 +17,8 @@ namespace kcluster {
 class Board {
  public:
   /// In a pipe, the phases of an action are shown from verbosity 1.
-  Board(Progress progress, int verbosity);
+  /// `interrupt`: an action that ends after it has not failed, since its step goes on.
+  Board(Progress progress, int verbosity, std::stop_token interrupt = {});
 
   void show(const std::string& machine, Json event);
   /// Warnings wait until close() or the next action, so that each names all its machines.
@@ -49,6 +50,7 @@ class Board {
 
   Progress progress_;
   int verbosity_;
+  std::stop_token interrupt_;
   std::mutex lock_;
   std::map<std::string, Line> lines_;
   std::vector<Warning> warnings_;

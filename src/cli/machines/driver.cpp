@@ -93,6 +93,19 @@ LoginOptions login_options(const MachinesOptions& options, const std::stop_token
           .shares_sudo_password = options.sudo_password_fd >= 0};
 }
 
+MachinesFile with_own_ssh_user(MachinesFile file, const MachinesOptions& options,
+                               const Ports& ports) {
+  const auto user = options.ssh_user.empty() ? ports.environment("KCLUSTER_SSH_USER").value_or("")
+                                             : options.ssh_user;
+  if (user.empty()) return file;
+  if (!is_ssh_name(user))
+    throw Error("invalid ssh user \"" + user + "\"", "use letters, digits, '.', '_' and '-'",
+                Exit::usage);
+  file.ssh.user = user;
+  for (auto& machine : file.machines) machine.ssh.user = user;
+  return file;
+}
+
 }  // namespace
 
 /// ssh expands the ~ of its own files.
@@ -116,10 +129,12 @@ MachinesFile read_machines_file(const std::string& name, const Ports& ports) {
 Driver::Driver(const Globals& globals, const MachinesOptions& options, bool yes,
                std::optional<MachinesFile> given)
     : runner(for_driver(globals)),
-      file(given ? std::move(*given) : read_machines_file(options.file, runner.observed())),
+      file(with_own_ssh_user(
+          given ? std::move(*given) : read_machines_file(options.file, runner.observed()), options,
+          runner.observed())),
       left_out(left_out_machines(file, {options.only, options.except})),
       has_selection(options.has_selection),
-      board(choose_progress(globals.progress), globals.verbosity),
+      board(choose_progress(globals.progress), globals.verbosity, runner.stop()),
       login(login_options(options, runner.stop()), runner.observed(), runner.stop()),
       fleet(file, agent_opener(globals.host, *this), progress_sink(globals.host, board)),
       executor(file, fleet, runner, approval(yes, globals, *this),
@@ -196,6 +211,10 @@ std::shared_ptr<MachinesOptions> add_machines_file(CLI::App& command,
 void add_login_flags(CLI::App& command, MachinesOptions& options) {
   command.add_flag("--accept-new-host-keys", options.accept_new_host_keys,
                    "trust ssh host keys that are not known yet");
+  command.add_option("--ssh-user", options.ssh_user,
+                     "log in to all machines as this user; default: $KCLUSTER_SSH_USER, else as the "
+                     "file or ssh's configuration says")
+      ->type_name("USER");
   command.add_option(
       "--sudo-password-fd", options.sudo_password_fd,
       "read one sudo password for all machines from this file descriptor; default: prompt for the "

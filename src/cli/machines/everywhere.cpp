@@ -13,6 +13,7 @@
 #include "cli/output.h"
 #include "cli/session.h"
 #include "cli/watch.h"
+#include "node/access_keeper.h"
 #include "node/reach.h"
 #include "phases/backup/remote_backup.h"
 #include "phases/overview/fleet.h"
@@ -39,7 +40,12 @@ void exec_on_machines(const Globals& globals, const MachinesOptions& options,
   Driver driver(globals, options);
   std::erase_if(driver.file.machines,
                 [&](const MachineSpec& each) { return driver.left_out.contains(each.name); });
-  show(exec_overview(std::move(argv), driver.file, driver.fleet), globals, driver);
+  const auto& ports = driver.runner.observed();
+  const HistoryEntry run{.command = "kcluster exec",
+                         .started = ports.clock.now(),
+                         .by = user_and_host(ports),
+                         .changes = {"ran " + argv.front()}};  // arguments may be secrets
+  show(exec_overview(std::move(argv), run, driver.file, driver.fleet), globals, driver);
 }
 
 /// Also for a directory of this computer, unless it is a plain snapshot, which has no CA keys.

@@ -14,6 +14,8 @@
 #include "kube/kubeconfig.h"
 #include "kube/merge_kubeconfig.h"
 #include "kubernetes/paths.h"
+#include "machines/access/fleet_access.h"
+#include "machines/access/own_credential.h"
 #include "machines/access/user_access.h"
 #include "node/home.h"
 #include "node/reach.h"
@@ -99,10 +101,10 @@ std::map<Path, Time> saved_admin_certificates(const std::string& ca, const Machi
   return found;
 }
 
-Result save_kubeconfig(const std::string& chosen, const MachinesFile& file, Remote& leader,
-                       Ports& ports) {
+SavedKubeconfig save_kubeconfig(const std::string& chosen, const MachinesFile& file, Fleet& fleet,
+                                Remote& leader, Ports& ports) {
   const auto admin = admin_kubeconfig(leader);
-  const auto access = find_user_access(admin, file, ports);
+  auto access = find_user_access(admin, file, ports);
   const auto origin = origin_of_cluster(file, leader);
   const auto paths = user_kubeconfigs(chosen, ports);
   std::vector<Json> documents;
@@ -117,20 +119,26 @@ Result save_kubeconfig(const std::string& chosen, const MachinesFile& file, Remo
   const auto before = read_user_kubeconfig(path, ports.files);
   if (path.parent_path() == ports.files.resolved(Path(paths::admin_conf).parent_path()) &&
       before.contains("current-context"))
-    return nodes_own_kubeconfig(path, before, admin);
+    return {nodes_own_kubeconfig(path, before, admin)};
+  auto keeper = fleet_access_keeper(file, fleet, leader, ports);
+  const auto credential =
+      own_credential(own_entry_user(before, access.kubeconfig, origin), admin, keeper);
+  access.kubeconfig.certificate = credential.user.certificate;
+  access.kubeconfig.key = credential.user.key;
   auto merged = before;
   refresh_copies(merged, admin);
   const auto context = merge_kubeconfig(merged, access.kubeconfig, origin, documents);
   merge_control_plane_contexts(merged, context, access.control_planes);
   Result result{"kubeconfig", {{"file", path.string()}, {"context", context}}, ""};
-  if (merged == before) return result;
+  if (merged == before) return {result};
   ports.files.write(path, write_yaml(merged), {0600, Secrecy::secret});
   const bool selected =
       string_in(merged, "/current-context") != string_in(before, "/current-context");
   result.words = fmt::format("saved as context {} in {}{}\n", context, path.string(),
                              selected ? ", now your current context" : "") +
-                 access_words(access, context);
-  return result;
+                 access_words(access, context) +
+                 (credential.warning.empty() ? "" : "warning: " + credential.warning + "\n");
+  return {result, credential.change};
 }
 
 }  // namespace kcluster

@@ -4,6 +4,7 @@
 
 #include "config/machines.h"
 #include "kube/kubeconfig.h"
+#include "machines/executor/fleet.h"
 #include "machines/transport/remote.h"
 #include "ports/ports.h"
 
@@ -22,8 +23,14 @@ void check_user_kubeconfig(const std::string& chosen, const Ports& ports);
 std::map<Path, Time> saved_admin_certificates(const std::string& ca, const MachinesFile& file,
                                               const Ports& ports);
 
-/// Adds the cluster of that control plane, or brings its entry up to date.
-Result save_kubeconfig(const std::string& chosen, const MachinesFile& file, Remote& leader,
-                       Ports& ports);
+struct SavedKubeconfig {
+  Result result;
+  std::string change = {};  ///< for the history, if a credential was issued
+};
+
+/// Adds the cluster of that control plane with the user's own credential, or brings its entry up to
+/// date.
+SavedKubeconfig save_kubeconfig(const std::string& chosen, const MachinesFile& file, Fleet& fleet,
+                                Remote& leader, Ports& ports);
 
 }  // namespace kcluster

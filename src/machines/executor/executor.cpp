@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <span>
 
 #include "base/attempt.h"
 #include "host/await.h"
@@ -10,7 +11,9 @@
 #include "machines/executor/hooks.h"
 #include "machines/executor/queues.h"
 #include "machines/plan/maintenance.h"
+#include "node/access_keeper.h"
 #include "node/drain.h"
+#include "plan/machines/few_names.h"
 #include "report/columns.h"
 #include "report/impact.h"
 
@@ -19,13 +22,6 @@ namespace {
 
 /// More than any change needs; a guard against a step that reports no progress.
 constexpr std::size_t kMostPlansEach = 12;
-
-std::string user_and_host(const Ports& ports) {
-  const auto host = ports.system.facts();
-  auto user = ports.environment("SUDO_USER");
-  if (!user) user = ports.environment("USER");
-  return user.value_or("user " + std::to_string(host.uid)) + "@" + host.hostname;
-}
 
 /// Those before the command plans again.
 std::vector<FleetStage> settled_stages(const FleetPlan& plan) {
@@ -83,6 +79,33 @@ void Executor::record() {
     if (machine.control_plane && !fleet_.is_unreachable(machine.name))
       queues.add({machine.name}, [&] { attempt([&] { fleet_.at(machine).record(entry_); }); });
   queues.await_all();
+}
+
+void Executor::note_change(const std::string& text) {
+  constexpr std::size_t kMostChanges = 200, kLongest = 300;
+  if (text.empty() || entry_.changes.size() >= kMostChanges) return;
+  entry_.changes.push_back(text.size() > kLongest ? text.substr(0, kLongest) + "..." : text);
+  if (is_locked_ && !std::exchange(recorded_, true)) record();
+}
+
+void Executor::record_unlocked(const std::vector<std::string>& changes) {
+  for (const auto& each : changes) note_change(each);
+  recorded_ = true;
+  record();
+  entry_.ended = runner_.observed().clock.now();
+  entry_.state = HistoryEntry::State::succeeded;
+  record();
+}
+
+void Executor::note_performed(const Survey& survey, std::size_t first) {
+  std::vector<std::pair<std::string, std::vector<std::string>>> done;
+  for (const auto& each : std::span(survey.performed).subspan(first)) {
+    if (!each.has_changed) continue;
+    auto entry = std::ranges::find(done, each.summary, &decltype(done)::value_type::first);
+    if (entry == done.end()) entry = done.insert(entry, {each.summary, {}});
+    entry->second.push_back(each.machine);
+  }
+  for (const auto& [summary, machines] : done) note_change(few_names(machines) + ": " + summary);
 }
 
 void Executor::end_record(bool failed) {
@@ -221,10 +244,15 @@ void Executor::approve_changes(const FleetPlan& plan) {
 RunOutcome Executor::execute(const FleetPlan& plan, const FleetCommand& command, Members& members) {
   if (is_locked_ && !plan.actions().empty() && !std::exchange(recorded_, true)) record();
   const auto refresh_kubeconfig = [&] {
-    auto saved = save_kubeconfig("", file_, members.control_plane(), members.here);
-    if (!kubeconfig_ || !saved.words.empty()) kubeconfig_ = std::move(saved);
+    auto saved = save_kubeconfig("", file_, fleet_, members.control_plane(), members.here);
+    note_change(saved.change);
+    if (!kubeconfig_ || !saved.result.words.empty()) kubeconfig_ = std::move(saved.result);
   };
-  return run_stages(plan, {command.checkpoint, refresh_kubeconfig, step_checks_}, members);
+  const auto earlier = members.survey.performed.size();
+  const auto outcome =
+      run_stages(plan, {command.checkpoint, refresh_kubeconfig, step_checks_}, members);
+  note_performed(members.survey, earlier);
+  return outcome;
 }
 
 void Executor::report_end(const std::string& summary, const Members& members) {

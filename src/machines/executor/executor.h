@@ -75,6 +75,11 @@ class Executor {
   /// For a failure that the command reports only after its results.
   void note_failure(const std::string& what) { failure_ = what; }
 
+  /// Adds a line to the run's entry in the history, which a run without steps gets only then.
+  void note_change(const std::string& text);
+  /// The whole entry of a command that takes no lock.
+  void record_unlocked(const std::vector<std::string>& changes);
+
   Fleet& fleet() { return fleet_; }
   Runner& runner() { return runner_; }
 
@@ -93,6 +98,7 @@ class Executor {
   void report_end(const std::string& summary, const Members& members);
   void require_nothing_due(const ClosingPlan& closing, Members& members);
   void tell_time_of_checks();
+  void note_performed(const Survey& survey, std::size_t first);
   void record();
   void end_record(bool failed);
 

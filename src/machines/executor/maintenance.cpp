@@ -233,7 +233,7 @@ void Maintenance::service(const MachineAction& action, bool hooks_follow,
     });
     throw;
   }
-  end(name, hooks_follow);
+  if (!action.stays_drained) end(name, hooks_follow);
 }
 
 bool Maintenance::lacks_replicas(const std::string& name) {

@@ -165,7 +165,7 @@ class StageRunner {
   bool await_workloads(const Turn& turn) {
     const auto& action = *turn.action;
     const auto& name = action.machine;
-    if (is_followed_by_hook(turn) ||
+    if (is_followed_by_hook(turn) || action.stays_drained ||
         !(action.drains || action.work.as<EndMaintenance>() != nullptr || is_after_ready(action)))
       return true;
     bool waits = false;

@@ -86,6 +86,8 @@ struct MachineAction {
   bool drains = false;
   /// Nothing on the node protects etcd's quorum or takes the cluster lock, so the executor does.
   bool stops_machine = false;
+  /// With `drains`: the node stays cordoned, because its machine reboots after the run.
+  bool stays_drained = false;
   bool adds_node = false;     ///< the machine's beforeJoin hooks come first
   bool removes_node = false;  ///< the work evicts its pods, and nobody waits for its health
   bool is_optional = false;   ///< no other action needs it, so its failure stops no other

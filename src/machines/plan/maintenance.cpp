@@ -29,7 +29,7 @@ class HookPlanner {
         add(Moment::before_join, action, lane);
       if (action.drains) add(Moment::before_drain, action, lane);
       lane.push_back(action);
-      if (action.drains || action.work.as<EndMaintenance>() != nullptr)
+      if ((action.drains && !action.stays_drained) || action.work.as<EndMaintenance>() != nullptr)
         add(Moment::after_ready, action, lane);
     }
     return lane;

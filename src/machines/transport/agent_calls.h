@@ -33,6 +33,12 @@ struct Identity {
 void to_json(Json& json, const Identity& machine);
 void from_json(const Json& json, Identity& machine);
 
+struct SignRequest {
+  std::string request;
+  std::int64_t seconds = 0;
+};
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(SignRequest, request, seconds)
+
 struct InstallRequest {
   std::string program;
 };
@@ -46,6 +52,8 @@ inline constexpr Operation<Nothing, Identity> identity{"identity"};
 /// In milliseconds since 1970.
 inline constexpr Operation<Nothing, std::int64_t> time{"time"};
 inline constexpr Operation<InstallRequest, void> install{"install"};
+/// As in node/certs/personal_certificate.h.
+inline constexpr Operation<SignRequest, std::string> sign_personal{"sign-personal"};
 inline constexpr Operation<Nothing, void> check_quorum{"check-quorum"};
 inline constexpr Operation<Nothing, void> prepare_reboot{"prepare-reboot"};
 

@@ -258,6 +258,8 @@ NodeCommand install_monitor(const Secret& settings, bool sends_test_message) {
 
 NodeCommand remove_monitor() { return {{"status", "--monitor", "--remove-timer"}}; }
 
+NodeCommand uncordon_at_boot() { return {{"recover", "--uncordon", "--at-boot"}}; }
+
 NodeCommand renewal_timer(bool wanted) {
   return {{"certs", "renew", "all", wanted ? "--install-timer" : "--remove-timer"}};
 }

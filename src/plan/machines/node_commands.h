@@ -50,6 +50,7 @@ NodeCommand doctor();
 /// `settings` are those of phases/monitor/settings.h, as text.
 NodeCommand install_monitor(const Secret& settings, bool sends_test_message);
 NodeCommand remove_monitor();
+NodeCommand uncordon_at_boot();
 NodeCommand history();
 NodeCommand etcd_members();
 NodeCommand etcd_status();

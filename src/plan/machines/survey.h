@@ -211,6 +211,8 @@ struct Survey {
   /// Of all pods but the static ones; nullopt: not known. Only read if the file is offline.
   std::optional<std::set<std::string>> pod_images = {};
 
+  std::vector<std::string> access_changes = {};  ///< for `users`, in a plan's words
+
   /// It must be in the file.
   const SeenMachine& machine(const std::string& name) const;
   SeenMachine& machine(const std::string& name);

@@ -9,6 +9,7 @@
 #include "status/findings/disk_space.h"
 #include "status/findings/node_certificates.h"
 #include "status/findings/requests.h"
+#include "status/findings/revoked_access.h"
 #include "status/findings/served_certificates.h"
 #include "status/findings/workloads.h"
 
@@ -65,6 +66,7 @@ Outlook::ClusterPart Outlook::look_at_objects(const StatusQuery& query, const Ap
     if (found.silence) part.late.push_back(what + found.why);
   };
   take("the workloads: ", attempt([&] { return workload_findings(seen.nodes, api, now); }));
+  take("the users' access: ", attempt([&] { return revoked_access_findings(query.files, api, now); }));
   take("the webhooks' certificates: ", served.get());
   return part;
 }
