@@ -61,6 +61,7 @@ FROM_A_FILE = (
     "exec --file machines.yaml -- systemctl restart kubelet",
     "reboot --yes --file machines.yaml",
     "agent",
+    "kubeconfig revoke root --yes --file machines.yaml",
 )
 # Then through these, between which it has no API server. RECEIPT is what the first one prints.
 RESTORE_STEPS = (
@@ -92,7 +93,6 @@ SEQUENCE = (
     "token create abcdef.0123456789abcdef",
     "token delete abcdef",
     "join-command",
-    "!kubeconfig revoke nobody",
     "status --install-timer --textfile /root/kcluster.prom",
     "status --monitor --install-timer",
     "!init --config /root/cluster.yaml",

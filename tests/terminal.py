@@ -3,6 +3,7 @@
 import fcntl
 import os
 import pty
+import re
 import struct
 import subprocess
 import termios
@@ -22,3 +23,12 @@ def on_terminal(argv, columns=80, **variables):
                 written += piece
     os.close(ours)
     return program.returncode, written.decode(errors="replace")
+
+
+def too_wide(text, columns=80):
+    """The lines of its tables and its lists of settings that do not fit. A remedy stays whole, to be pasted."""
+    parts = re.findall(
+        r"(?m)^(?:[A-Z][A-Z -]*  [A-Z][^a-z\n]*\n(?:(?:\S.*  | ).*\n)*|settings that .*\n(?:  .*\n)*)", text
+    )
+    lines = (line for part in parts for line in part.splitlines())
+    return [line for line in lines if len(line) > columns and not line.startswith("  try: ")]

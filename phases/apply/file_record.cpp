@@ -45,7 +45,8 @@ std::vector<FileVersion> versions_in(const Json& map) {
   std::vector<FileVersion> versions;
   const auto stored = parse_json(string_in(map, "/data/versions"));
   for (const auto& each : list_in(stored, ""))
-    versions.push_back({string_in(each, "/digest"), string_in(each, "/path"), string_in(each, "/by"),
+    versions.push_back({string_in(each, "/digest"), string_in(each, "/path"),
+                        string_in(each, "/by"),
                         parse_time(string_in(each, "/time")).value_or(Time()),
                         string_in(each, "/commit"), value_in(each, "/committed") == true});
   return versions;
@@ -66,16 +67,17 @@ std::string versions_text(const std::vector<FileVersion>& versions) {
 }  // namespace
 
 std::string FileVersion::title() const {
-  const auto name = path == "-" ? "standard input" : Path(path).filename().string();
+  auto name = path == "-" ? "standard input" : Path(path).filename().string();
   if (commit.empty()) return name;
   return fmt::format("{} (commit {}{})", name, commit.substr(0, kShortCommit),
                      is_committed ? "" : " and uncommitted changes");
 }
 
 FileVersion version_of(const MachinesFile& file, const Ports& ports) {
-  FileVersion version{hex(sha256(file.content ? file.content->reveal() : "")),
-                      file.source == "-" ? "-" : ports.files.resolved(absolute(file.source)).string(),
-                      user_and_host(ports), ports.clock.now()};
+  FileVersion version{
+      hex(sha256(file.content ? file.content->reveal() : "")),
+      file.source == "-" ? "-" : ports.files.resolved(absolute(file.source)).string(),
+      user_and_host(ports), ports.clock.now()};
   if (version.path == "-") return version;
   const auto& path = version.path;
   const auto commit = ask_git(path, {"log", "-1", "--format=%H", "--", path}, ports.system);
@@ -100,7 +102,8 @@ void record_version(const FileVersion& version, Client& api) {
       versions.back().commit = version.commit;  // it was committed or merged since
       versions.back().is_committed = true;
     } else {
-      std::erase_if(versions, [&](const FileVersion& each) { return each.digest == version.digest; });
+      std::erase_if(versions,
+                    [&](const FileVersion& each) { return each.digest == version.digest; });
       versions.push_back(version);
     }
     if (versions.size() > kKept) versions.erase(versions.begin());

@@ -14,7 +14,7 @@ struct FileVersion {
   std::string digest;  ///< of MachinesFile::content
   std::string path, by;
   Time time{};
-  std::string commit = {};     ///< the last one that has changed it; "": it is not in git
+  std::string commit = {};    ///< the last one that has changed it; "": it is not in git
   bool is_committed = false;  ///< it has no changes since
 
   /// "cluster.yaml (commit 1a2b3c4)"

@@ -66,10 +66,11 @@ PlanReview::PlanReview(FileVersion own, const FleetPlan& plan, const std::vector
 
 void PlanReview::enforce(const ReviewChoices& choices, bool dry_run) const {
   if (!choices.fingerprint.empty() && choices.fingerprint != fingerprint_)
-    throw Error(fmt::format("the plan is not the one that was reviewed: its fingerprint is {}, not {}",
-                            fingerprint_, choices.fingerprint),
-                "the file or the cluster has changed since; review it again with --dry-run",
-                Exit::preflight);
+    throw Error(
+        fmt::format("the plan is not the one that was reviewed: its fingerprint is {}, not {}",
+                    fingerprint_, choices.fingerprint),
+        "the file or the cluster has changed since; review it again with --dry-run",
+        Exit::preflight);
   if (!has_concerns() || choices.is_on_purpose) return;
   if (!is_other_cluster_ && (dry_run || !choices.asks_nobody)) return;
   const auto last = last_ ? fmt::format("; the cluster has {}, which {} applied at {}",

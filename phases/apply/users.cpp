@@ -1,6 +1,9 @@
 #include "phases/apply/users.h"
 
+#include <set>
+
 #include "base/text.h"
+#include "kube/access/bindings.h"
 #include "machines/access/fleet_access.h"
 #include "machines/executor/action_run.h"
 #include "phases/apply/plan/users.h"
@@ -10,6 +13,35 @@ namespace {
 
 AccessKeeper keeper_of(ActionRun& run) {
   return fleet_access_keeper(run.file, run.members.fleet, run.remote(), run.members.here);
+}
+
+/// What the file changes, one sentence for each user. `due` are the bindings that differ from the
+/// present list.
+std::vector<std::string> access_changes(const UserGrants& wanted, const AccessList& present,
+                                        const BindingChanges& due) {
+  std::vector<std::string> changes;
+  std::set<std::string> named;
+  const auto add = [&](const std::string& name, const std::string& change) {
+    if (named.insert(name).second) changes.push_back(change);
+  };
+  for (const auto& [name, grant] : present.users)
+    if (!wanted.contains(name)) add(name, "end the access of " + name);
+  for (const auto& [name, grant] : wanted) {
+    const auto old = present.users.find(name);
+    if (old == present.users.end())
+      add(name, "add the user " + name + ": " + grant_text(grant));
+    else if (old->second != grant)
+      add(name, "give " + name + " " + grant_text(grant) + ", not " + grant_text(old->second));
+  }
+  const auto holder_of = [&](const Json& binding) {
+    const auto known = present.credentials.find(credential_of(binding));
+    return known == present.credentials.end() ? "an expired credential" : known->second.name;
+  };
+  for (const auto& each : due.to_create)
+    add(holder_of(each), "create the bindings that " + holder_of(each) + " lacks");
+  for (const auto& each : due.to_delete)
+    add(holder_of(each), "delete the bindings that " + holder_of(each) + " must not have");
+  return changes;
 }
 
 std::vector<std::string> due_changes(const MachinesFile& file, const AccessKeeper& keeper) {

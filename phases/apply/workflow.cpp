@@ -253,6 +253,12 @@ void begin_run(const Round& round, Executor& executor, Members& members) {
   });
 }
 
+std::string question_after_restore(const ApplyHooks& hooks, const Survey& survey,
+                                   const FleetPlan& plan) {
+  return hooks.was_agreed(survey, plan) ? ""
+                                        : "The restore's plan did not show all of this. Apply it?";
+}
+
 /// Checks the machines, shows the plan and carries it out.
 Round run_round(const ApplyRequest& request, const ApplyHooks& hooks, MachinesFile& file,
                 Executor& executor) {
@@ -279,10 +285,7 @@ Round run_round(const ApplyRequest& request, const ApplyHooks& hooks, MachinesFi
     members.here.report.results = plan_results(request, survey, shown);
     if (request.review) review_plan(*request.review, shown, members, round);
     round.plan = shown;
-    if (hooks.was_agreed)
-      shown.question = hooks.was_agreed(survey, shown)
-                           ? ""
-                           : "The restore's plan did not show all of this. Apply it?";
+    if (hooks.was_agreed) shown.question = question_after_restore(hooks, survey, shown);
   };
   command.begin = [&] { begin_run(round, executor, members); };
   if (hooks.was_agreed)
@@ -347,7 +350,8 @@ void close_run(const MachinesFile& file, const Round& round, Fleet& fleet, const
     record_machines(done, file, setup_checksum_key(api), api);
   });
   if (!saved) fleet.warn(survey.leader, "`config print machines` may be out of date: " + saved.why);
-  if (const auto settled = attempt([&] { settle_access(file, survey.leader, fleet, ports); }); !settled)
+  if (const auto settled = attempt([&] { settle_access(file, survey.leader, fleet, ports); });
+      !settled)
     fleet.warn(survey.leader, "the users' bindings may be out of date: " + settled.why);
 }
 

@@ -38,9 +38,10 @@ void warn_of_missing_namespaces(const UserGrant& grant, const std::string& apply
                                 const Tell& sink) {
   for (const auto& space : grant.namespaces)
     if (!api.get("/api/v1/namespaces/" + percent_encoded(space, "-")))
-      tell(sink, {Event::Kind::warning, "",
-                  fmt::format("there is no namespace {}; once there is, `{}` gives the access to it",
-                              space, apply)});
+      tell(sink,
+           {Event::Kind::warning, "",
+            fmt::format("there is no namespace {}; once there is, `{}` gives the access to it",
+                        space, apply)});
 }
 
 }  // namespace

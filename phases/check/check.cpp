@@ -165,7 +165,8 @@ class ClusterCheck {
   }
 
   /// One that is refused takes the place of the failed call that it explains.
-  void add_served_certificates(std::vector<BlockingWebhook>& failing, std::vector<Finding>& faults) {
+  void add_served_certificates(std::vector<BlockingWebhook>& failing,
+                               std::vector<Finding>& faults) {
     for (const auto& each : attempt(access_.certificates).value.value_or(HealthFindings())) {
       const bool fails = each.is_problem() && !each.due;
       std::erase_if(failing, [&](const BlockingWebhook& webhook) {
@@ -569,6 +570,12 @@ Endpoint administrator(const std::string& kubeconfig, const Ports& ports) {
   return endpoint(user);
 }
 
+std::string own_node_name(const Files& files) {
+  if (auto name = registered_name(files)) return *name;
+  throw Error("this machine is no node of a cluster, or you are not root",
+              "run it as root on a node, or from anywhere with -f FILE", Exit::usage);
+}
+
 }  // namespace
 
 std::string new_check_run() { return hex(random_bytes(4)); }
@@ -581,10 +588,7 @@ CheckEvidence check_cluster(const std::string& run, const CheckAccess& access, M
 CheckEvidence check_from_this_node(const std::string& kubeconfig, Millis timeout, Runner& runner) {
   auto& ports = runner.ports();
   const auto server = administrator(kubeconfig, ports);
-  const auto node = registered_name(ports.files);
-  if (!node)
-    throw Error("this machine is no node of a cluster, or you are not root",
-                "run it as root on a node, or from anywhere with -f FILE", Exit::usage);
+  const auto node = own_node_name(ports.files);
   const CheckAccess access{
       .api =
           [&](Millis limit) {
@@ -592,7 +596,7 @@ CheckEvidence check_from_this_node(const std::string& kubeconfig, Millis timeout
             limited.timeout = limit;
             return ports.http(limited);
           },
-      .probing = {*node},
+      .probing = {node},
       .probe = [&](auto&, const NodeProbes& task) { return run_probes(task, ports); },
       .describe =
           [&](auto&, auto& address, auto& destinations) {
@@ -610,13 +614,13 @@ CheckEvidence check_from_this_node(const std::string& kubeconfig, Millis timeout
   };
   CheckEvidence seen;
   const Step step{.name = "check",
-                  .summary = "start test pods and try the cluster from " + *node,
+                  .summary = "start test pods and try the cluster from " + node,
                   .run = [&] { seen = check_cluster(run, access, timeout, ports.clock); },
                   .read_only = true};
   runner.run_transaction({&step, 1},
                          {.commit = clean_up, .roll_back = [&] { return clean_up(), false; }});
   if (std::ranges::none_of(seen.nodes, &CheckedNode::probing))
-    throw Error("the kubeconfig's cluster has no node " + *node,
+    throw Error("the kubeconfig's cluster has no node " + node,
                 "use this node's cluster: --kubeconfig " + std::string(paths::admin_conf),
                 Exit::usage);
   return seen;

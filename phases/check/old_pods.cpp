@@ -41,8 +41,8 @@ Pods unreachable(const Pods& pods, const Http& proxy) {
   constexpr std::size_t kAtOnce = 32;
   std::vector<std::string> answers(pods.size());
   in_parallel(pods.size(), kAtOnce, [&](std::size_t at) {
-    const auto path =
-        fmt::format("/api/v1/namespaces/{}/pods/{}:9/proxy/", pods[at].workload.space, pods[at].name);
+    const auto path = fmt::format("/api/v1/namespaces/{}/pods/{}:9/proxy/", pods[at].workload.space,
+                                  pods[at].name);
     attempt([&] { answers[at] = string_in(parse_json(proxy.get(path).body), "/message"); });
   });
   Pods found;
@@ -62,13 +62,16 @@ Finding finding_of(const std::string& node, const Pods& pods) {
       by_space[pod.workload.space].push_back(shell_word(pod.name));
   }
   for (const auto& [space, names] : by_space)
-    commands.push_back(fmt::format("kubectl -n {} delete pod {}", shell_word(space), join(names, " ")));
+    commands.push_back(
+        fmt::format("kubectl -n {} delete pod {}", shell_word(space), join(names, " ")));
   std::vector<std::string> remedies;
   if (!commands.empty()) remedies.push_back("replace them: `" + join(commands, " && ") + "`");
   if (!bare.empty())
-    remedies.push_back("no controller replaces " + few_names(bare) + ", so create it again yourself");
+    remedies.push_back("no controller replaces " + few_names(bare) +
+                       ", so create it again yourself");
   return {Finding::Weight::error, "old pods", node,
-          fmt::format("new pods work, but {} on {} cannot be reached any more", few_names(titles), node),
+          fmt::format("new pods work, but {} on {} cannot be reached any more", few_names(titles),
+                      node),
           join(remedies, "; ")};
 }
 

@@ -15,7 +15,8 @@ namespace {
 
 constexpr std::size_t kLongestBody = 3500;  // ntfy turns a longer one into an attachment
 constexpr std::size_t kLongestLine = 1200;
-constexpr const char* kCheckSettings = "check `notify` in the Machines file, then run kcluster apply";
+constexpr const char* kCheckSettings =
+    "check `notify` in the Machines file, then run kcluster apply";
 
 std::string counted(std::size_t count, const char* word) {
   return fmt::format("{} {}{}", count, word, count == 1 ? "" : "s");
@@ -26,7 +27,8 @@ std::string summary_of(const News& news) {
       static_cast<std::size_t>(std::ranges::count_if(news.found, &HealthFinding::is_problem));
   std::vector<std::string> parts;
   if (problems > 0) parts.push_back(counted(problems, "problem"));
-  if (news.found.size() > problems) parts.push_back(counted(news.found.size() - problems, "warning"));
+  if (news.found.size() > problems)
+    parts.push_back(counted(news.found.size() - problems, "warning"));
   if (!news.gone.empty()) parts.push_back(fmt::format("{} resolved", news.gone.size()));
   return join(parts, ", ");
 }
@@ -60,7 +62,8 @@ Json findings_json(const HealthFindings& findings) {
 void request_secret_url(const Secret& url, Request request, const char* key, const Ports& ports) {
   const auto& text = url.reveal();
   const auto path = std::min(text.find_first_of("/?", text.find("://") + 3), text.size());
-  Endpoint server{.url = text.substr(0, path), .timeout = Seconds(20),
+  Endpoint server{.url = text.substr(0, path),
+                  .timeout = Seconds(20),
                   .location = Endpoint::Location::internet};
   const auto host = server.url.substr(server.url.find_last_of("/@") + 1);  // without a login
   request.path = text.substr(path);
@@ -70,8 +73,9 @@ void request_secret_url(const Secret& url, Request request, const char* key, con
     throw Error(fmt::format("{} failed: {}", key, replace_text(response.why, server.url, host)),
                 kCheckSettings);
   if (!response->ok())
-    throw Error(fmt::format("{} failed: {} answers with the status {}", key, host, response->status),
-                kCheckSettings);
+    throw Error(
+        fmt::format("{} failed: {} answers with the status {}", key, host, response->status),
+        kCheckSettings);
 }
 
 /// The command may contain a password, so it is no argument of a program.

@@ -1,6 +1,6 @@
 #pragma once
 #include "phases/monitor/ledger.h"
-#include "phases/monitor/settings.h"
+#include "phases/monitor/plan/settings.h"
 #include "ports/ports.h"
 
 namespace kcluster {

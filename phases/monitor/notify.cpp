@@ -40,7 +40,8 @@ struct OutageNote {
   void save(Files& files) const {
     const Json fields{{"ledger", ledger_json(ledger)}, {"earlier", earlier}};
     attempt([&] {
-      files.write(file(), fields.dump(2, ' ', false, Json::error_handler_t::replace) + "\n", {0600});
+      files.write(file(), fields.dump(2, ' ', false, Json::error_handler_t::replace) + "\n",
+                  {0600});
     });
   }
 };
@@ -131,10 +132,15 @@ class Notifier {
     if (outage.empty()) {
       note.earlier.clear();
       for (const auto& node : status_.nodes)
-        if (is_control_plane(node) && node.name < status_.node) note.earlier.push_back(node.address);
+        if (is_control_plane(node) && node.name < status_.node)
+          note.earlier.push_back(node.address);
     } else if (!note.ledger.empty() ||
                std::ranges::none_of(note.earlier, [&](auto& each) { return is_alive(each); })) {
-      seen.findings = {{HealthFinding::Severity::problem, "api-down", "", "", outage,
+      seen.findings = {{HealthFinding::Severity::problem,
+                        "api-down",
+                        "",
+                        "",
+                        outage,
                         {"find the cause", "kcluster doctor", status_.node}}};
     }
     enter_sighting(seen, now_, note.ledger);
@@ -174,7 +180,8 @@ void send_test_message(const MonitorSettings& settings, Ports& ports) {
     throw Error("this node has nowhere to send a message to",
                 "add `notify` to the Machines file, then run kcluster apply", Exit::usage);
   const auto node = registered_name(ports.files).value_or(ports.system.facts().hostname);
-  const auto failure = send_notification(test_notification(settings.cluster, node), settings, ports);
+  const auto failure =
+      send_notification(test_notification(settings.cluster, node), settings, ports);
   if (!failure.empty()) throw Error(failure, "check `notify` in the Machines file");
   send_heartbeat(settings, ports);
 }

@@ -1,5 +1,5 @@
 #pragma once
-#include "phases/monitor/settings.h"
+#include "phases/monitor/plan/settings.h"
 #include "ports/ports.h"
 #include "status/cluster_status.h"
 

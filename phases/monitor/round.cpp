@@ -38,7 +38,8 @@ void defragment_if_unnoticed(const ClusterStatus& status, Ports& ports) {
   if (!status.etcd || !may_defragment_unnoticed(*status.etcd) ||
       !running_fleet_command(ports).empty() ||
       std::ranges::none_of(status.etcd->members, [&](const MemberHealth& each) {
-        return each.leads() && (each.member.name == status.node || status.etcd->members.size() == 1);
+        return each.leads() &&
+               (each.member.name == status.node || status.etcd->members.size() == 1);
       }))
     return;
   const auto outcome = ports.system.run({ports.system.facts().program, "etcd", "defrag"});

@@ -1,5 +1,5 @@
 #pragma once
-#include "phases/monitor/settings.h"
+#include "phases/monitor/plan/settings.h"
 #include "ports/ports.h"
 
 /// The timer of `status --monitor`. It runs every hour, and every minute if it notifies.

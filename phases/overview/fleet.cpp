@@ -234,7 +234,8 @@ std::string health_words(const Json& health, const HealthFindings& findings,
   for (const auto& each : findings) {
     const bool is_part = each.remedy.with_file == "doctor";
     const bool is_etcd = each.name == "quorum-lost" || each.name == "etcd-down";
-    if ((is_etcd && is_about_quorum(loss)) || (is_part && (health.is_null() || has_cause))) continue;
+    if ((is_etcd && is_about_quorum(loss)) || (is_part && (health.is_null() || has_cause)))
+      continue;
     words += finding_line(each, file);
   }
   return words + (loss ? loss_words(*loss) : "");
@@ -409,9 +410,10 @@ Overview expiration_overview(std::optional<unsigned> warn_days, const MachinesFi
   };
   Overview overview{table_of(file, fleet, answers, {"EXPIRES", "LEFT", "CERTIFICATE"}, rows_of)};
   if (warn_days && !expiring.empty())
-    overview.error = Error(fmt::format("certificates expire within {} days on {}", *warn_days,
-                                       fmt::join(expiring, ", ")),
-                           file.command(has_expiring_ca ? "certs rotate-ca all" : "certs renew all"));
+    overview.error =
+        Error(fmt::format("certificates expire within {} days on {}", *warn_days,
+                          fmt::join(expiring, ", ")),
+              file.command(has_expiring_ca ? "certs rotate-ca all" : "certs renew all"));
   return overview;
 }
 

@@ -13,7 +13,7 @@ namespace kcluster {
 namespace {
 
 std::string text_for_file(const HealthFinding& finding, const MachinesFile& file) {
-  const auto what = remedy_for_file(placed_text(finding, ""), file);
+  auto what = remedy_for_file(placed_text(finding, ""), file);
   // The error of `status --exit-code` names doctor once for all of these.
   if (finding.remedy.with_file == "doctor" || finding.remedy == Remedy()) return what;
   return what + "; " + remedy_for_file(finding.remedy, file);

@@ -160,7 +160,7 @@ void PrepareOwnReboot::run(ActionRun& run) const {
   const auto& name = run.action.machine;
   run_users_command(command, run);
   const bool reboots = !if_needed || run.remote().facts().needs_reboot;
-  run.output = {{"follows", reboots}};
+  run.output = {{"rebootFollows", reboots}};
   const bool has_hooks = std::ranges::any_of(run.file.setup.hooks, [&](const Hook& hook) {
     return hook.moment == Hook::Moment::after_ready && std::ranges::count(hook.machines, name) > 0;
   });
@@ -177,7 +177,7 @@ void PrepareOwnReboot::run(ActionRun& run) const {
 }
 
 NotYet PrepareOwnReboot::missing(ActionRun& run) const {
-  if (run.output.at("follows") != true) return std::nullopt;
+  if (run.output.at("rebootFollows") != true) return std::nullopt;
   const auto enabled = run.remote().run_program({"systemctl", "is-enabled", "kcluster-uncordon"});
   return unless(enabled.exit == 0, "nothing would uncordon it after the boot");
 }
@@ -214,7 +214,7 @@ void reboot_machines(RebootOptions options, Executor& executor, Members& members
   auto& words = std::ranges::find(members.here.report.results, "performed", &Result::name)->words;
   words = fmt::format("rebooted {} of {} machines\n", count_of("/rebooted"),
                       members.file.machines.size());
-  if (count_of("/follows") == 0) return;
+  if (count_of("/rebootFollows") == 0) return;
   reboot_in_a_moment(options.own_machine, members);
   words += "this machine reboots in a moment, and uncordons itself once it is ready\n";
 }

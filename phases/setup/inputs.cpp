@@ -61,14 +61,17 @@ void read_password(std::optional<Credentials>& credentials, const Ports& ports) 
 
 void read_secret_url(SecretUrl& url, const Ports& ports) {
   if (url.value || !url.is_given()) return;
-  const auto text = without_editors_marks(
-      url.file.empty() ? ports.environment(url.variable).value_or("")
-                       : read_up_to(kLargestPassword, kCheckFile, url.file, url.key + "File", ports));
-  const auto source = url.file.empty() ? fmt::format("the variable {} of {}Env", url.variable, url.key)
-                                       : fmt::format("the {}File {}", url.key, url.file);
+  const auto text =
+      without_editors_marks(url.file.empty() ? ports.environment(url.variable).value_or("")
+                                             : read_up_to(kLargestPassword, kCheckFile, url.file,
+                                                          url.key + "File", ports));
+  const auto source = url.file.empty()
+                          ? fmt::format("the variable {} of {}Env", url.variable, url.key)
+                          : fmt::format("the {}File {}", url.key, url.file);
   if (!is_web_url(trim(text)))
-    throw Error(source + (text.empty() ? " is not set, or is empty" : " is not one http or https URL"),
-                "put the URL into it, and nothing else", Exit::usage);
+    throw Error(
+        source + (text.empty() ? " is not set, or is empty" : " is not one http or https URL"),
+        "put the URL into it, and nothing else", Exit::usage);
   url.value = std::make_shared<const Secret>(std::string(trim(text)));
 }
 

@@ -29,9 +29,9 @@ void clear_live_line();
 /// so "healthy" in "did not become healthy" stays as it is.
 std::string with_colors(std::string_view text);
 
-/// Writes text for people, with tables fitted to table_width(). It has colors on a terminal, unless NO_COLOR is set, TERM is "dumb", or
-/// the program is called as kubeadm.
-/// Text from machines, pods and archives cannot send commands to the terminal through it.
+/// Writes text for people, with tables fitted to table_width(). It has colors on a terminal, unless
+/// NO_COLOR is set, TERM is "dumb", or the program is called as kubeadm. Text from machines, pods
+/// and archives cannot send commands to the terminal through it.
 void print_text(std::string_view text, std::FILE* stream = stdout);
 
 /// For programs: JSON, YAML or a template's result. Only a terminal gets it filtered.

@@ -44,7 +44,8 @@ class MonitorDecoder : MachinesReader {
     url.file = local_file(pointer + "File");
     url.variable = at(pointer + "Env");
     if (std::ranges::count(std::array{written, url.file, url.variable}, "") < 2)
-      faults_.error(yaml_, "/notify", "has more than one of " + key + ", " + key + "File and " + key + "Env",
+      faults_.error(yaml_, "/notify",
+                    "has more than one of " + key + ", " + key + "File and " + key + "Env",
                     "keep one of them");
     if (written.empty()) return;
     if (!is_web_url(written))

@@ -33,7 +33,8 @@ class UsersDecoder : MachinesReader {
   UserGrant grant(const std::string& pointer) {
     UserGrant found{at(pointer + "/role"), texts_at(pointer + "/namespaces")};
     if (found.role.empty() || found.role.find_first_of("/% ") != std::string::npos)
-      invalid(pointer + "/role", "role", "use view, edit, admin, cluster-admin or another ClusterRole");
+      invalid(pointer + "/role", "role",
+              "use view, edit, admin, cluster-admin or another ClusterRole");
     auto& spaces = found.namespaces;
     // A list that somebody has emptied must not widen the role to the whole cluster.
     if (!std::ranges::all_of(spaces, is_dns_label) ||

@@ -26,10 +26,10 @@ struct HealthFinding {
   enum class Severity { warning, problem };
 
   Severity severity = Severity::warning;
-  std::string name;               ///< its kind, which is a row of ailment_table()
-  std::string subject = {};       ///< tells it from the others of its kind and node
-  std::string node = {};          ///< "": it is about the whole cluster
-  std::string what = {};          ///< one sentence without a full stop
+  std::string name;          ///< its kind, which is a row of ailment_table()
+  std::string subject = {};  ///< tells it from the others of its kind and node
+  std::string node = {};     ///< "": it is about the whole cluster
+  std::string what = {};     ///< one sentence without a full stop
   Remedy remedy = {};
   std::optional<Time> due = {};  ///< when something stops, or has stopped
 

@@ -156,9 +156,9 @@ Json trial_pod() {
 /// among the `known` ones.
 std::optional<BlockingWebhook> blamed_in_dry_run(const Json& object, Client& api,
                                                  const std::vector<BlockingWebhook>& known) {
-  const auto path = fmt::format("/api/v1/namespaces/{}/{}s?dryRun=All",
-                                string_in(object, "/metadata/namespace"),
-                                lower(string_in(object, "/kind")));
+  const auto path =
+      fmt::format("/api/v1/namespaces/{}/{}s?dryRun=All", string_in(object, "/metadata/namespace"),
+                  lower(string_in(object, "/kind")));
   const auto answer = attempt([&] { return api.post(path, object); });
   if (!answer || answer->ok()) return std::nullopt;
   const auto blamed = find_blamed_webhook(api, *answer);

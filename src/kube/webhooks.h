@@ -18,7 +18,7 @@ struct BlockingWebhook {
 
   std::string what() const;    ///< one sentence without a full stop
   std::string origin() const;  ///< "; the webhook is …", after a message that blames it; may be ""
-  std::string remedy() const;  ///< commands to paste stand in backquotes
+  std::string remedy() const;   ///< commands to paste stand in backquotes
   std::string removal() const;  ///< the command that saves and deletes its configuration
 };
 

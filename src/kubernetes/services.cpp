@@ -43,8 +43,9 @@ std::pair<std::string, std::string> program_remedy(const Service& service, const
   if (unit.lost_program != service.program)
     return {fmt::format("install {} again, then start it", unit.lost_program), start};
   if (service.kind == Service::Kind::kubelet)
-    return {"install the kubelet package in the version that `kubectl get nodes` shows, then start it",
-            start};
+    return {
+        "install the kubelet package in the version that `kubectl get nodes` shows, then start it",
+        start};
   return {"", fmt::format("apt-get install -y --reinstall {} && {}", service.package, start)};
 }
 
@@ -52,9 +53,9 @@ std::optional<ServiceFault> fault_of_unit(const Service& service, const SeenUnit
   using enum ServiceFault::Kind;
   const auto fault = [&](ServiceFault::Kind kind, const std::string& what, std::string command,
                          std::string advice = {}) {
-    return ServiceFault{&service,          kind,
-                        unit,              fmt::format("{} {}", service.title, what),
-                        std::move(advice), std::move(command)};
+    return ServiceFault{
+        &service,          kind, unit, fmt::format("{} {}", service.title, what), std::move(advice),
+        std::move(command)};
   };
   const auto start = "systemctl enable --now " + unit.name;
   if (!unit.lost_program.empty()) {

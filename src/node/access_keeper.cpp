@@ -75,7 +75,8 @@ void restore_access(Client api, bool distrusts, Ports& ports) {
            "`kcluster kubeconfig user NAME`");
   });
   if (!done)
-    warn("revoked credentials may work again: " + done.why + "; to end that: kcluster apply -f FILE");
+    warn("revoked credentials may work again: " + done.why +
+         "; to end that: kcluster apply -f FILE");
 }
 
 }  // namespace kcluster

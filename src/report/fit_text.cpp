@@ -20,10 +20,12 @@ constexpr std::size_t kGap = 2;
 /// Where the columns begin, if that line is the header of a table.
 Offsets column_offsets(const std::string& line) {
   const auto is_lower = [](char each) { return each >= 'a' && each <= 'z'; };
-  if (line.empty() || line.front() < 'A' || line.front() > 'Z' || std::ranges::any_of(line, is_lower))
+  if (line.empty() || line.front() < 'A' || line.front() > 'Z' ||
+      std::ranges::any_of(line, is_lower))
     return {};
   Offsets offsets{0};
-  for (auto gap = line.find("  "); gap != std::string::npos; gap = line.find("  ", offsets.back())) {
+  for (auto gap = line.find("  "); gap != std::string::npos;
+       gap = line.find("  ", offsets.back())) {
     const auto next = line.find_first_not_of(' ', gap);
     if (next == std::string::npos) break;
     offsets.push_back(next);
@@ -65,7 +67,8 @@ Offsets fitting_widths(const Rows& rows, std::size_t width) {
   constexpr std::size_t kNarrowest = 10;
   Offsets widths(rows.front().size());
   for (const auto& row : rows)
-    for (std::size_t at = 0; at < row.size(); ++at) widths[at] = std::max(widths[at], row[at].size());
+    for (std::size_t at = 0; at < row.size(); ++at)
+      widths[at] = std::max(widths[at], row[at].size());
   for (auto& each : widths) each = std::min(each, width);
   while (std::accumulate(widths.begin(), widths.end(), kGap * (widths.size() - 1)) > width) {
     auto& widest = *std::ranges::max_element(widths);
@@ -98,7 +101,9 @@ SeenTable read_table(std::span<const std::string> lines, const Offsets& offsets)
       table.rows.push_back(*std::move(cells));
       table.below.emplace_back();
     } else if (line.starts_with("  ") && !table.rows.empty()) {
-      table.below.back().push_back(line);
+      // A remedy leaves its column, and stays whole so that it can be pasted.
+      const auto text = std::string(trim(line));
+      table.below.back().push_back(text.starts_with("try: ") ? "  " + text : line);
     } else {
       break;
     }
@@ -141,7 +146,7 @@ std::string fit_text(std::string_view text, std::size_t width) {
     const auto table =
         offsets.empty() ? SeenTable() : read_table(std::span(lines).subspan(at), offsets);
     const auto own = std::span(lines).subspan(at, table.line_count);
-    if (std::ranges::any_of(own, [&](auto& line) { return line.size() > width && line[0] != ' '; })) {
+    if (std::ranges::any_of(own, [&](auto& line) { return line.size() > width; })) {
       add_fitted_table(table, width, out);
       at += own.size();
     } else {

@@ -42,7 +42,8 @@ std::string with_changes(const Rows& rows, const std::vector<Json>& entries) {
     for (std::size_t each = 0; each < std::min(changes.size(), kMostShown); ++each)
       lines[at + 1] += "\n  - " + replace_text(string_in(changes[each], ""), "\n", " ");
     if (changes.size() > kMostShown)
-      lines[at + 1] += fmt::format("\n  and {} more; -o json lists all", changes.size() - kMostShown);
+      lines[at + 1] +=
+          fmt::format("\n  and {} more; -o json lists all", changes.size() - kMostShown);
   }
   return join(lines, "\n");
 }
@@ -73,7 +74,8 @@ std::string fleet_history_text(const std::map<std::string, Json>& machines) {
     auto& row = rows.emplace_back(history_row(entry));
     row.insert(row.begin(), key[1]);
   }
-  auto text = merged.empty() ? "no command is recorded on these machines\n" : with_changes(rows, entries);
+  auto text =
+      merged.empty() ? "no command is recorded on these machines\n" : with_changes(rows, entries);
   for (const auto& [machine, result] : machines)
     if (const auto why = string_in(result, "/unfinished/message"); !why.empty())
       text +=

@@ -91,8 +91,7 @@ std::string fault_of_changes(const Files& files, const System& system, Time now)
       kLongestPause)
     return {};
   return "etcd's changes have not been saved" +
-         (note.reached ? " since " + rfc3339(*note.reached) : "") +
-         last_error(name, files, system);
+         (note.reached ? " since " + rfc3339(*note.reached) : "") + last_error(name, files, system);
 }
 
 }  // namespace

@@ -26,8 +26,8 @@ struct HistoryEntry {
   std::string phase;  ///< the last one that began; empty if the command has no phases
   /// IDs of earlier transactions that can no longer be rolled back because of this command.
   std::vector<std::string> invalidates;
-  std::string by = {};       ///< the user; for a command with -f, "USER@HOST"
-  std::string part_of = {};  ///< the command with -f that started it, and by whom
+  std::string by = {};                    ///< the user; for a command with -f, "USER@HOST"
+  std::string part_of = {};               ///< the command with -f that started it, and by whom
   std::vector<std::string> changes = {};  ///< what it has changed, one to a line
 
   /// Whether it stands for a whole command with -f.

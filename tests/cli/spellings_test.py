@@ -18,7 +18,7 @@ INSTEAD_OF_A_FILE = {
     "node remove cka-worker1 --file site.yaml": "`kcluster apply --file site.yaml --prune`",
     "preflight -f site.yaml": "`kcluster apply --file site.yaml --dry-run`",
     "etcd compact --file=site.yaml": "`kcluster exec --file site.yaml --only NAME -- kcluster etcd compact …`",
-    "kubeconfig user -f site.yaml": "run it on a control plane",
+    "certs generate-csr -f site.yaml": "run it on a control plane",
 }
 UNKNOWN = "--no-such-flag"
 

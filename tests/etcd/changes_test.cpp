@@ -168,7 +168,7 @@ void require_real_etcd_reads(const BackupFile& backup, const RealCluster& cluste
   const OpenEtcd open = [](const EtcdAccess& access) { return make_etcd(access, {}); };
   const Ports ports{files, system, cluster.clock(), report, {}, {}, {}, {}, open};
   const DrillPlan plan{.name = "it", .work_folder = temp.path(), .binary = etcd_binary(line)};
-  CHECK(drill(plan, backup.snapshot(), ports, {}).faults == std::vector<std::string>());
+  CHECK(drill(plan, backup.snapshot(), ports, {}).faults.empty());
 }
 
 }  // namespace

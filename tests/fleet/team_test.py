@@ -11,7 +11,11 @@ BINDINGS = "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings"
 class Access(FleetTest):
     def holders(self):
         subjects = (each["subjects"][0]["name"] for each in self.fleet.api(BINDINGS)["items"])
-        return sorted(name.split(":")[1].partition("@")[0] for name in subjects if name.count(":") == 2 and name.startswith("kcluster:"))
+        return sorted(
+            name.split(":")[1].partition("@")[0]
+            for name in subjects
+            if name.count(":") == 2 and name.startswith("kcluster:")
+        )
 
     def add_carol(self):
         self.fleet.file["users"] = [{"name": "carol", "role": "view"}]

@@ -63,9 +63,9 @@ class Findings:
                 sh(node, f"{ROUND}; {ROUND}")
         return self.inbox.new_messages()
 
-    def assert_found(self, name, says, severity="problem"):
-        """Returns its line in `status --file`."""
-        wait(name, 90, lambda: any(re.search(says, each["what"]) for each in self.findings()), 1)
+    def assert_found(self, name, says, severity="problem", is_for_doctor=True):
+        """Returns its line in `status --file`. A node's `doctor` leaves another node's faults to that node."""
+        wait(name, 30, lambda: any(re.search(says, each["what"]) for each in self.findings()), 1)
         (found,) = (each for each in self.findings() if re.search(says, each["what"]))
         self.assertEqual((found["name"], found["severity"]), (name, severity))
         code = 5 if severity == "problem" else 0
@@ -75,8 +75,9 @@ class Findings:
         )
         self.assertEqual((on_node.code, with_file.code), (code, code), on_node.out + with_file.out)
         self.assertRegex(on_node.out, f"(?m)^{severity}: .*{says}")
-        diagnosis = json.loads(kcluster(self.control, "doctor", "-o", "json").out)
-        self.assertIn(name, [each["name"] for each in diagnosis["causes"] + diagnosis["risks"]])
+        if is_for_doctor:
+            diagnosis = json.loads(kcluster(self.control, "doctor", "-o", "json").out)
+            self.assertIn(name, [each["name"] for each in diagnosis["causes"] + diagnosis["risks"]])
         self.assertIn(f'kcluster_finding{{name="{name}"', kcluster(self.control, "status", "-o", "prometheus").out)
         (message,) = self.news()
         self.assertRegex(message, f"(?m)^{severity}: .*{says}")
@@ -89,7 +90,7 @@ class Findings:
         place, before = (self.control, KUBECTL) if command.startswith("kubectl") else (self.site.laptop, "")
         return place.exec(["bash", "-ec", before + command], timeout=900).check()
 
-    def assert_gone(self, says, limit=90):
+    def assert_gone(self, says, limit=30):
         try:
             wait("no finding", limit, lambda: not self.findings(), 1)
         except Exception as error:

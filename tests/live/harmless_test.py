@@ -18,6 +18,7 @@ from live.internet import Internet
 from live.sequences import ETCDCTL, MANIFESTS, Sequences, bring_etcd_tools
 from released.recording import Recording
 from servers import registry
+from terminal import too_wide
 
 SOURCES = Path(__file__).resolve().parents[2]
 SET = "--set apiServer.extraArgs.etcd-compaction-interval=0"  # so that only a command could compact
@@ -31,7 +32,9 @@ MODES = {
     "apply": [],  # in apply_test.py, which has machines to log in to
     "reboot": [],  # likewise, in upkeep_test.py
     "upgrade rollback": ["!--yes"],  # it has one only with a file, in tests/fleet
-    "status": ["--install-timer --textfile /root/kcluster.prom", "--remove-timer"],
+    "status": ["--install-timer --textfile /root/kcluster.prom", "--remove-timer", "--monitor --install-timer",
+               "!--monitor"],
+    "kubeconfig revoke": ["!nobody"],  # team_test.py has somebody
     "bundle load": [],  # in bundle_test.py, which has a bundle
     "preflight": ["--config /root/cluster.yaml"],
     "upgrade apply": [f"{KUBERNETES} --yes"],
@@ -79,7 +82,7 @@ systemctl list-unit-files --no-legend 'kcluster*' 'keepalived*'; systemctl is-en
 RESTLESS = re.compile(
     r"/registry/(\w*leases|events|minions|pods|\w*sets|deployments|endpointslices|services/endpoints)/"
 )
-OWN_NOTES = r" /var/lib/kcluster/last-\w+\.json "
+OWN_NOTES = r" /var/lib/kcluster/(last-\w+|history/.*-kubeconfig-user)\.json "
 SPECIFICATIONS = "jsonpath={range .items[*]}{.metadata.uid}{.metadata.labels}{.spec}{'\\n'}{end}"
 
 
@@ -130,7 +133,8 @@ class Harmless(Sequences):
 
     def assert_changes_nothing(self, node, words, refused=False, except_for="$^"):
         before = self.last_states.get(node.name) or self.state(node)
-        done = kcluster(node, *words)
+        done = node.exec(["env", "KCLUSTER_COLUMNS=80", "kcluster", *words], timeout=2400)
+        self.assertEqual(too_wide(done.out), [])
         after = self.last_states[node.name] = self.state(node)
         gone, new = (
             {each for each in lines if not re.search(except_for, each)} for lines in (before - after, after - before)

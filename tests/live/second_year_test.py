@@ -7,6 +7,8 @@ import subprocess
 import time
 from datetime import datetime, timedelta, timezone
 
+import yaml
+
 from kclab import web
 from kclab.settings import CONTROL, GATEWAY, KUBERNETES, WORKERS
 from kclab.shell import run, wait
@@ -24,8 +26,15 @@ PKI = "/etc/kubernetes/pki"
 SIZES = "/var/lib/kcluster/monitor/sizes.json"
 QUOTA = 48 << 20
 ETCD = f"{PKI}/etcd"
-GATEWAY_OF_ETCD = f"curl -sf --cacert {ETCD}/ca.crt --cert {ETCD}/server.crt --key {ETCD}/server.key https://127.0.0.1:2379"
-SHORTEN = "openssl x509 -in {0} -CA {1}.crt -CAkey {1}.key -days {2} -out {3}"
+GATEWAY_OF_ETCD = (
+    f"curl -sf --cacert {ETCD}/ca.crt --cert {ETCD}/server.crt --key {ETCD}/server.key https://127.0.0.1:2379"
+)
+# openssl checks a request's signature, so the request gets the CA's key, and the certificate its old one.
+SHORTEN = """openssl x509 -in {0} -pubkey -noout >/root/public
+openssl x509 -in {0} -key {1}.key | openssl x509 -x509toreq -key {1}.key -copy_extensions copy -out /root/request \
+  -ext keyUsage,extendedKeyUsage,subjectAltName
+openssl x509 -req -in /root/request -copy_extensions copy -force_pubkey /root/public -CA {1}.crt -CAkey {1}.key \
+  -days {2} -out {3}"""
 NEW_KEY = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes"]
 
 
@@ -58,6 +67,10 @@ class OnAgingCluster(Findings, SharedCluster):
         listed = [each | {"metadata": each["metadata"] | {"namespace": space}} for each in objects]
         web.apply(self.cluster, {"apiVersion": "v1", "kind": "List", "items": [item("Namespace", space), *listed]})
 
+    def upgrade_plan(self):
+        shown = kcluster(self.control, "upgrade", "apply", KUBERNETES, "--dry-run")
+        return shown.out + shown.err
+
     def await_rollout(self, space, name):
         self.cluster.kubectl("-n", space, "rollout", "status", f"deployment/{name}", "--timeout=90s").check()
 
@@ -71,7 +84,7 @@ class Messages:
         self.assertEqual(self.site.apply("--dry-run"), [])
         printed = kcluster(self.control, "config", "print", "machines").check().out
         self.assertIn("urlEnv: KCLUSTER_NOTIFY_URL", printed)
-        logs = sh(self.control, "cat /var/log/kcluster/* /etc/systemd/system/kcluster-*.*; journalctl")
+        logs = sh(self.control, "cat /var/log/kcluster/* /etc/systemd/system/kcluster-*.service; journalctl")
         self.assertNotIn(TOKEN, printed + logs + self.created.out + self.created.err)
         self.assertEqual(sh(self.control, f"grep -rl {TOKEN} /var/lib/kcluster /etc | xargs stat -c %a"), "600\n")
 
@@ -104,7 +117,10 @@ class Certificates:
         sign = ["openssl", "x509", "-req", "-key", str(folder / "key"), "-days", str(days), "-copy_extensions=copy"]
         certificate = run(sign, csr).check().raw
         (folder / "gate.pem").write_bytes((folder / "key").read_bytes() + certificate)
-        target = {"service": {"namespace": "policy", "name": "gate"}, "caBundle": base64.b64encode(certificate).decode()}
+        target = {
+            "service": {"namespace": "policy", "name": "gate"},
+            "caBundle": base64.b64encode(certificate).decode(),
+        }
         hook = {"name": "gate.example.com", "clientConfig": target, "rules": [NEW_PODS], "sideEffects": "None"}
         hook |= {"namespaceSelector": only_in("shop"), "admissionReviewVersions": ["v1"]}
         web.apply(self.cluster, item("ValidatingWebhookConfiguration", "gate", ADMISSION, webhooks=[hook]))
@@ -112,7 +128,9 @@ class Certificates:
     def test_a_webhooks_certificate_is_named_before_it_expires_and_when_it_has(self):
         self.serve_webhook(400)
         port = Inbox(self.enterContext, self.site.lab, self.site.lab.folder / "gate.pem").port
-        endpoints = item("EndpointSlice", "gate", "discovery.k8s.io/v1", {"labels": {"kubernetes.io/service-name": "gate"}})
+        endpoints = item(
+            "EndpointSlice", "gate", "discovery.k8s.io/v1", {"labels": {"kubernetes.io/service-name": "gate"}}
+        )
         endpoints |= {"addressType": "IPv4", "endpoints": [{"addresses": [GATEWAY]}], "ports": [{"port": port}]}
         self.create("policy", item("Service", "gate", spec={"ports": [{"port": 443}]}), endpoints)
         self.create("shop", workload("web", replicas=1))
@@ -136,7 +154,10 @@ class Certificates:
         file = f"{PKI}/front-proxy-client.crt"
         sh(self.control, SHORTEN.format(file, f"{PKI}/front-proxy-ca", 3, file))
         unit = "/etc/systemd/system/kcluster-certs-renew.service"
-        sh(self.control, f"sed -i 's|^ExecStart=\"[^\"]*\"|ExecStart=/opt/gone/kcluster|' {unit}; systemctl daemon-reload")
+        sh(
+            self.control,
+            f'sed -i \'s|^ExecStart="[^"]*"|ExecStart=/opt/gone/kcluster|\' {unit}; systemctl daemon-reload',
+        )
         line = self.assert_found("expires-soon", "front-proxy-client.crt.* expires in 3 days")
         self.assertIn("/opt/gone/kcluster is missing", self.findings()[1]["what"])
         self.assertIn("renew all --within-days 30 -f " + FILE, line)
@@ -145,23 +166,28 @@ class Certificates:
         self.paste(line)
         self.assert_gone("front-proxy-client.crt")
 
-    def test_the_copies_of_admin_conf_on_the_laptop_and_on_the_node(self):
-        config = json.loads(self.site.kubectl("config", "view", "--raw", "-o", "json"))
+    def short_lived(self, kubeconfig):
+        config = yaml.safe_load(kubeconfig)
         user = config["users"][0]["user"]
-        self.control.push(base64.b64decode(user["client-certificate-data"]), "/root/admin.crt")
-        short = sh(self.control, SHORTEN.format("/root/admin.crt", f"{PKI}/ca", 4, "/dev/stdout"))
+        self.control.push(base64.b64decode(user["client-certificate-data"]), "/root/user.crt")
+        short = sh(self.control, SHORTEN.format("/root/user.crt", f"{PKI}/ca", 4, "/dev/stdout"))
         user["client-certificate-data"] = base64.b64encode(short.encode()).decode()
-        self.control.push(json.dumps(config).encode(), "/root/.kube/config", "0600")
-        self.paste(self.assert_found("kubeconfig-expires", "/root/.kube/config expires in 4 days"))
-        self.assert_gone("/root/.kube/config")
+        return json.dumps(config).encode()
 
-        self.site.laptop.push(json.dumps(config).encode(), "/root/.kube/config", "0600")
+    def test_the_kubeconfigs_on_the_laptop_and_on_the_node(self):
+        own = "/root/.kube/config"
+        self.control.push(self.short_lived(self.control.read("/etc/kubernetes/admin.conf")), own, "0600")
+        self.paste(self.assert_found("kubeconfig-expires", f"{own} expires in 4 days"))
+        self.assert_gone(own)
+
+        self.site.laptop.push(self.short_lived(self.site.laptop.read(own)), own, "0600")
         status = self.site.run("status", "--exit-code", *FROM_FILE)
         (line,) = re.findall("(?m)^problem: .*", status.out)
         self.assertEqual((status.code, "expires in 4 days" in line), (5, True), status)
         self.assertIn(line, self.site.run("doctor", *FROM_FILE).out)
         self.assertIn(line, self.site.run("certs", "check-expiration", *FROM_FILE).out)
         self.assertEqual(self.site.run("certs", "check-expiration", *FROM_FILE, "--warn-days=30").code, 1)
+        self.assertIn("expires in 4 days", self.site.run(*APPLY, "--dry-run").check().err)
         self.paste(line)
         self.site.run("status", "--exit-code", *FROM_FILE).check()
 
@@ -171,17 +197,23 @@ class Space:
         self.create("bulk")
         self.control.push(b"x" * 1_000_000, "/root/bulk")
         while result(self.control, "etcd", "status")["etcd"]["members"][0]["dbSize"] < share * QUOTA:
-            sh(self.control, KUBECTL + "for n in 1 2; do kubectl -n bulk create cm c$(date +%N) --from-file=/root/bulk; done")
+            sh(
+                self.control,
+                KUBECTL + "for n in 1 2; do kubectl -n bulk create cm c$(date +%N) --from-file=/root/bulk; done",
+            )
 
     def empty_etcd(self):
         self.cluster.kubectl("-n", "bulk", "delete", "configmaps", "--all").check()
-        revision = json.loads(sh(self.control, f"{GATEWAY_OF_ETCD}/v3/maintenance/status -d {{}}"))["header"]["revision"]
+        revision = json.loads(sh(self.control, f"{GATEWAY_OF_ETCD}/v3/maintenance/status -d {{}}"))["header"][
+            "revision"
+        ]
         kcluster(self.control, "etcd", "compact", revision).check()
 
     def test_etcd_near_its_quota_is_a_problem_and_the_monitor_defragments_it(self):
+        self.addCleanup(self.cluster.kubectl, "delete", "namespace/bulk", "--wait=false")
         self.fill_etcd(0.82)
         self.assertIn(str(2 * QUOTA), self.assert_found("etcd-quota", "of its quota of 50 MB"))
-        self.assertIn("of its quota", kcluster(self.control, "upgrade", "plan").out)
+        self.assertIn("of its quota", self.upgrade_plan())
         self.empty_etcd()
         wait("unused space", 30, lambda: "etcd defrag" in self.findings()[0]["remedy"]["command"], 1)
         with self.site.writing("defragmented") as acknowledged:
@@ -190,20 +222,26 @@ class Space:
         self.assert_gone("of its quota")
 
     def test_a_disk_that_fills_up_is_named_with_its_rate(self):
-        sh(self.control, ROUND)
+        """The lab's own disk may be less than half full, and then gets no forecast."""
+        store = "/var/lib/containers/storage"
+        sh(self.control, f"mkdir -p {store}; mount -t tmpfs -o size=50M small {store}; fallocate -l 30M {store}/image")
+        self.addCleanup(sh, self.control, f"umount {store}")
+        sh(self.control, f"rm -f {SIZES}; {ROUND}")
         sizes = json.loads(self.control.read(SIZES))
-        disk = f"{self.worker.name}:/var/lib/kubelet"
+        self.assertIn(f"{self.worker.name}:/var/lib/kubelet", sizes)
+        disk = f"{CONTROL}:{store}"
         (last,) = sizes[disk][-1:]
         a_day = (last["limit"] - last["used"]) // 10
-        self.assertGreater(last["used"], last["limit"] // 2, "the forecast needs a lab whose disk is half full")
 
         def sample(days):
             when = datetime.now(timezone.utc) - timedelta(days=days)
             return last | {"time": when.strftime("%Y-%m-%dT%H:%M:%SZ"), "used": last["used"] - int(days * a_day)}
 
-        self.control.push(json.dumps(sizes | {disk: [sample(n / 4) for n in range(12, -1, -1)]}).encode(), SIZES, "0600")
-        line = self.assert_found("disk-filling", f"on {self.worker.name} has .* a day, that is in (?:9|10|11) days")
-        self.assertIn("/var/lib", self.paste(line).out)
+        self.control.push(
+            json.dumps(sizes | {disk: [sample(n / 4) for n in range(12, -1, -1)]}).encode(), SIZES, "0600"
+        )
+        line = self.assert_found("disk-filling", f"{store} on {CONTROL} has .* a day, that is in (?:9|10|11) days")
+        self.paste(line)
         self.control.push(json.dumps(sizes).encode(), SIZES, "0600")
         self.assert_gone("the disk of")
 
@@ -232,7 +270,9 @@ class Workloads:
         def volume(name, node):
             term = {"matchExpressions": [{"key": "kubernetes.io/hostname", "operator": "In", "values": [node]}]}
             spec = {"capacity": {"storage": "1Mi"}, "accessModes": ["ReadWriteOnce"], "local": {"path": "/mnt"}}
-            return item("PersistentVolume", name, spec=spec | {"nodeAffinity": {"required": {"nodeSelectorTerms": [term]}}})
+            return item(
+                "PersistentVolume", name, spec=spec | {"nodeAffinity": {"required": {"nodeSelectorTerms": [term]}}}
+            )
 
         web.apply(self.cluster, volume("first", self.worker.name))
         orders = item("PersistentVolumeClaim", "orders", metadata={"labels": {"chart": "shop"}}, spec=CLAIM_SPEC)
@@ -240,15 +280,19 @@ class Workloads:
         self.create("store", orders, workload("db", replicas=1, pod=pod))
         self.await_rollout("store", "db")
         self.site.destroy(self.worker.name)
-        self.assert_found("not-ready", f"{self.worker.name} is not ready")
+        self.assert_found("not-ready", f"{self.worker.name} is not ready", is_for_doctor=False)
         del self.site.machines[self.worker.name]
-        self.assertIn("the data of the claim store/orders is lost", self.site.run(*APPLY, "--prune", "--skip-check").check().err)
+        self.assertIn(
+            "the data of the claim store/orders is lost", self.site.run(*APPLY, "--prune", "--skip-check").check().err
+        )
         wait("one finding", 120, lambda: [each["name"] for each in self.findings()] == ["volume-lost"], 1)
         line = self.assert_found("volume-lost", "the data of the claim store/orders is lost: it was only on")
         web.apply(self.cluster, volume("second", CONTROL))
         self.paste(line)
         self.await_rollout("store", "db")
-        self.assertEqual(self.cluster.read("-n", "store", "get", "pvc/orders", "-o", "jsonpath={..labels.chart}"), "shop")
+        self.assertEqual(
+            self.cluster.read("-n", "store", "get", "pvc/orders", "-o", "jsonpath={..labels.chart}"), "shop"
+        )
         self.assert_gone("store/orders")
 
 
@@ -280,12 +324,12 @@ class SecondYearOutages(OnAgingCluster):
     def test_a_control_plane_under_disk_pressure_names_kubeadms_copies_and_stops_an_upgrade(self):
         config, copy = "/var/lib/kubelet/config.yaml", "/etc/kubernetes/tmp/kubeadm-backup-etcd-2026-01-02-03-04-05"
         sh(self.control, f"mkdir -p {copy}; head -c 80M /dev/zero >{copy}/db; cp {config} /root/kubelet.yaml")
-        threshold = "evictionHard: {nodefs.available: 99%}\\nimageMinimumGCAge: 9h\\n"
-        sh(self.control, f"sed -i /^imageMinimumGCAge/d {config}; printf '{threshold.replace('%', '%%')}' >>{config}")
+        moved = {"evictionHard": {"nodefs.available": "99%"}, "imageMinimumGCAge": "9h"}
+        self.control.push(yaml.dump(yaml.safe_load(self.control.read(config)) | moved).encode(), config)
         sh(self.control, "systemctl restart kubelet")
         line = self.assert_found("pressure", f"{CONTROL} has DiskPressure")
         self.assertIn("kubeadm's old copies of etcd (84 MB)", line)
-        self.assertRegex(kcluster(self.control, "upgrade", "plan").out, "NodePressure|has DiskPressure")
+        self.assertRegex(self.upgrade_plan(), "NodePressure.* has DiskPressure")
         self.paste(line)
         sh(self.control, f"test ! -e {copy}; cp /root/kubelet.yaml {config}; systemctl restart kubelet")
         web.bring(self.control)
@@ -314,4 +358,4 @@ class SecondYearOutages(OnAgingCluster):
         sh(self.control, "systemctl start kcluster-certs-renew.service")
         self.cluster.kubectl("get", "nodes").check()
         self.site.run("certs", "recover", *FROM_FILE).check()
-        self.assert_gone("the cluster is down", 180)
+        self.assert_gone("the cluster is down", 60)

@@ -16,6 +16,7 @@ from live.clusters import own_lab
 from live.protected_site import ProtectedSite
 from live.shared_cluster import SharedCluster, once
 from live.ssh_site import FILE
+from terminal import too_wide
 
 GUIDE = (REPOSITORY / "docs/guides/team.md").read_text()
 ACCOUNT = """useradd -m {0}; cp -r /root/.ssh /home/{0}; printf 'User ubuntu\nStrictHostKeyChecking accept-new\n' \
@@ -61,7 +62,10 @@ class Team(SharedCluster):
         cls.type("ana", f"git add cluster.yaml; git commit -qm '{subject}'").check()
 
     def pull(self, user):
-        sh(self.site.laptop, f"rm -r /home/{user}/team; cp -r /home/ana/team /home/{user}; chown -R {user} /home/{user}")
+        sh(
+            self.site.laptop,
+            f"rm -r /home/{user}/team; cp -r /home/ana/team /home/{user}; chown -R {user} /home/{user}",
+        )
 
     def may(self, user, words):
         return self.type(user, f"kubectl auth can-i {words}").out.strip() == "yes"
@@ -81,10 +85,16 @@ class Team(SharedCluster):
         self.type("carol", "kubectl create configmap hers; kubectl -n shop get configmap/hers").check()
         self.assertIn("Forbidden", self.type("carol", "kubectl -n default get configmaps").err)
         listed = self.type("ben", block("sh", "kubeconfig user").splitlines()[1]).check().out
-        self.assertRegex(listed, r"(?s)ana@laptop .*ben@laptop .*carol +\w+ +edit in shop +20.*dashboard .*no kubeconfig")
+        self.assertRegex(
+            listed, r"(?s)ana@laptop .*ben@laptop .*carol +\w+ +edit in shop +20.*dashboard .*no kubeconfig"
+        )
         self.assertEqual(kcluster(self.control, "kubeconfig", "list").check().out, listed)
-        history = self.type("ben", "kcluster exec --file cluster.yaml -- echo secret; kcluster history --file cluster.yaml")
-        self.assertRegex(history.check().out, r"(?s)applied cluster.yaml \(commit .*of ben@laptop.*of carol until.*ran echo\n")
+        history = self.type(
+            "ben", "kcluster exec --file cluster.yaml -- echo secret; kcluster history --file cluster.yaml"
+        )
+        self.assertRegex(
+            history.check().out, r"(?s)applied cluster.yaml \(commit .*of ben@laptop.*of carol until.*ran echo\n"
+        )
 
     def test_no_restore_undelete_or_apply_gives_revoked_access_back(self):
         self.test_everybody_has_their_own_key_and_the_developer_one_namespace()
@@ -109,7 +119,10 @@ class Team(SharedCluster):
         self.site.document["users"] = [{"name": "dashboard", "role": "view"}]
         self.commit("Carol has left")
         self.pull("ci")
-        self.assertRegex(self.type("ci", "; ".join(review)).check().out, "^last applied: .* by ana@laptop(?s:.*)end the access of carol")
+        self.assertRegex(
+            self.type("ci", "; ".join(review)).check().out,
+            "^last applied: .* by ana@laptop(?s:.*)end the access of carol",
+        )
         self.cluster.kubectl("label", "node", WORKERS[0], "rack=1").check()
         sh(self.control, "systemctl disable --now kcluster-monitor.timer")
         self.assertIn("not the one that was reviewed", self.type("ci", apply).err)
@@ -120,12 +133,32 @@ class Team(SharedCluster):
         stale = self.type("ben", APPLY)
         self.assertEqual(stale.code, 2, stale)
         self.assertRegex(stale.err, "an earlier version than the cluster's.* ci@laptop applied")
-        self.type("ben", "echo '# mine' >>cluster.yaml; sed -i s/edit/admin/ cluster.yaml; git commit -qam Mine").check()
+        self.type(
+            "ben", "echo '# mine' >>cluster.yaml; sed -i s/edit/admin/ cluster.yaml; git commit -qam Mine"
+        ).check()
         self.assertIn("this checkout lacks the commit", self.type("ben", APPLY).err)
         self.type("ana", "git revert --no-edit HEAD").check()
         self.assertIn("--on-purpose", self.type("ana", APPLY).err)
         self.type("ana", APPLY + " --on-purpose").check()
         self.assertFalse(self.may("carol", "get configmaps"))
+
+    def test_plans_and_tables_with_long_values_fit_into_80_columns(self):
+        document = json.loads(self.site.laptop.read(FILE).partition(b"\n---")[0]) | {"profile": "hardened"}
+        document["users"] = [{"name": "u" * 40, "role": "edit", "namespaces": [f"namespace-{n}" for n in range(20)]}]
+        rest = b"".join(self.site.laptop.read(FILE).partition(b"\n---")[1:])
+        self.site.laptop.push(json.dumps(document).encode() + rest, "/home/ana/long.yaml")
+        for words in (
+            "apply --dry-run",
+            "reboot --dry-run",
+            "status",
+            "doctor",
+            "history",
+            "certs check-expiration",
+            "audit",
+        ):
+            with self.subTest(words):
+                shown = self.type("ana", f"KCLUSTER_COLUMNS=80 kcluster {words} --file ~/long.yaml").out
+                self.assertEqual((too_wide(shown), too_wide(shown, 20) == []), ([], False))
 
     def test_the_machines_come_from_opentofu(self):
         tofu = real_servers.from_conda("opentofu", "tofu")

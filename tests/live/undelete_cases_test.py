@@ -209,7 +209,11 @@ class UndeleteCases(UndeletedRelease, WithNamedAddons):
                 f"{each['kind']} {self.space}/{each['metadata']['name']}": (
                     {key: each[key] for key in each.keys() - {"metadata", "status", "data" if "type" in each else ""}},
                     each.get("status") if each["kind"] == "Parcel" else None,
-                    {one["manager"] for one in each["metadata"].get("managedFields", []) if one["operation"] == "Apply"},
+                    {
+                        one["manager"]
+                        for one in each["metadata"].get("managedFields", [])
+                        if one["operation"] == "Apply"
+                    },
                 )
                 for each in found
             }

@@ -93,6 +93,12 @@ void add_closing(const MachinesFile& file, const Survey& survey, FleetPlan& plan
   plan.add({.lanes = {lane}, .after_all = true, .closing = true});
 }
 
+void add_release_of_workloads(const Survey& survey, FleetPlan& plan) {
+  if (survey.has_stale_hold)
+    plan.add({{{{survey.leader, "start the workloads that a rehearsal's backup holds",
+                 ReleaseWorkloads()}}}});
+}
+
 }  // namespace
 
 FleetPlan plan_apply(const MachinesFile& file, const Survey& survey, const ApplyChoices& choices) {
@@ -112,9 +118,7 @@ FleetPlan plan_apply(const MachinesFile& file, const Survey& survey, const Apply
   add_balancer_repairs(file, survey, plan);
   add_repairs(file, survey, plan);
   add_cluster_creation(file, survey, plan);
-  if (survey.has_stale_hold)
-    plan.add({{{{survey.leader, "start the workloads that a rehearsal's backup holds",
-                 ReleaseWorkloads()}}}});
+  add_release_of_workloads(survey, plan);
   add_removals(lost, file, survey, choices, plan);  // etcd takes no new member beside them
   add_replacements(survey, choices, plan);
   plan.add_for_each({.essential = true}, survey, [&](const SeenMachine& each) {

@@ -68,7 +68,8 @@ const std::map<std::string, ChangeChain>& ChangeStore::chains() const {
   for (const auto& [name, size] : store_.files_in(kChangesDirectory))
     if (auto file = StoredChanges::parse(name)) {
       file->size = size;
-      found[file->backup].files.push_back(*std::move(file));
+      auto& chain = found[file->backup];
+      chain.files.push_back(*std::move(file));
     }
   for (auto& each : found)
     std::ranges::sort(each.second.files, {}, [](const StoredChanges& file) {

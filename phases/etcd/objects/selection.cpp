@@ -337,7 +337,8 @@ std::vector<SavedObject> select_objects(const ObjectSelection& selection, const 
   auto objects = Selector(selection, copy, sink).select();
   const auto gives_access = [](const SavedObject& each) {
     return (each.kind().ends_with("RoleBinding") && !credential_of(each.object).empty()) ||
-           (each.kind() == "ConfigMap" && each.space() == "kube-system" && each.name() == kAccessMap);
+           (each.kind() == "ConfigMap" && each.space() == "kube-system" &&
+            each.name() == kAccessMap);
   };
   if (selection.with_related && std::erase_if(objects, gives_access) > 0)
     tell(sink, {Event::Kind::warning, "",

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "phases/backup/plan/fleet.h"
-#include "phases/monitor/settings.h"
+#include "phases/monitor/plan/settings.h"
 
 namespace kcluster {
 namespace {
@@ -12,14 +12,16 @@ bool has_monitor(const SeenMachine& machine) {
   return machine.spec.control_plane && machine.facts && !machine.facts->monitor.empty();
 }
 
-/// The default backups mark a cluster that has had the defaults from its start, also after a restore.
+/// The default backups mark a cluster that has had the defaults from its start, also after a
+/// restore.
 bool wants_monitor(const MachinesFile& file, const Survey& survey) {
   return file.monitors.value_or(file.notify || !survey.exists || uses_own_backups(file) ||
                                 std::ranges::any_of(survey.machines, has_monitor));
 }
 
 std::string summary_of(const SeenMachine& machine, bool notifies, bool tests) {
-  if (notifies) return tests ? "set up notifications, and send a test message" : "set up notifications";
+  if (notifies)
+    return tests ? "set up notifications, and send a test message" : "set up notifications";
   return has_monitor(machine) ? "stop the notifications" : "schedule the monitor";
 }
 
@@ -39,10 +41,11 @@ FleetLane plan_monitor(const SeenMachine& machine, const MachinesFile& file, con
   const auto digest = settings_digest(settings);
   if (machine.facts->monitor == digest) return {};
   const bool tests = settings.notifies() && name == survey.leader;
-  return {{.machine = name,
-           .summary = summary_of(machine, settings.notifies(), tests),
-           .work = SetMonitor{{node_command::install_monitor(settings_text(settings), tests)}, digest},
-           .is_optional = true}};
+  return {
+      {.machine = name,
+       .summary = summary_of(machine, settings.notifies(), tests),
+       .work = SetMonitor{{node_command::install_monitor(settings_text(settings), tests)}, digest},
+       .is_optional = true}};
 }
 
 }  // namespace kcluster

@@ -5,12 +5,25 @@
 #include "machines/plan/maintenance.h"
 
 namespace kcluster {
+namespace {
+
+std::string summary_of(const RebootOptions& options) {
+  return std::string("drain, ") + (options.run.empty() ? "" : "run the command, ") +
+         (options.if_needed ? "reboot if needed" : "reboot");
+}
+
+const char* question_for(const Survey& survey) {
+  return survey.control_planes().size() > 2
+             ? "Go ahead?"
+             : "The API is down while a control plane reboots.\nGo ahead?";
+}
+
+}  // namespace
 
 FleetPlan plan_reboot(const Survey& survey, const RebootOptions& options,
                       const std::vector<std::string>& done, const std::set<std::string>& left_out) {
   auto plan = plan_with_drains(options.drain);
-  const auto summary = std::string("drain, ") + (options.run.empty() ? "" : "run the command, ") +
-                       (options.if_needed ? "reboot if needed" : "reboot");
+  const auto summary = summary_of(options);
   FleetStage reboots{.essential = true}, own{.essential = true};
   for (const auto& machine : survey.machines) {
     const auto& name = machine.spec.name;
@@ -45,9 +58,7 @@ FleetPlan plan_reboot(const Survey& survey, const RebootOptions& options,
   plan.add(own);
   plan.add({.checkpoint = kRebootEnds});
   plan.summary.clear();  // only the run can tell how many have rebooted
-  plan.question = survey.control_planes().size() > 2
-                      ? "Go ahead?"
-                      : "The API is down while a control plane reboots.\nGo ahead?";
+  plan.question = question_for(survey);
   return plan;
 }
 

@@ -11,7 +11,7 @@ namespace kcluster {
 struct RebootOptions {
   DrainChoices drain;
   bool if_needed = false;
-  std::string run;  ///< a shell command for each drained machine, before its reboot
+  std::string run;               ///< a shell command for each drained machine, before its reboot
   std::string own_machine = {};  ///< that runs this command; "": none of the file's does
 };
 
@@ -26,7 +26,7 @@ struct RebootMachine {
 };
 
 /// For the machine that runs the command, and can only reboot once that has ended. Its output says
-/// whether the reboot "follows".
+/// whether the "rebootFollows".
 struct PrepareOwnReboot {
   bool if_needed = false;
   std::string command;

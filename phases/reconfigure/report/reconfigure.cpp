@@ -99,7 +99,8 @@ std::string fleet_settings_text(const Json& stored, const Json& by_node) {
   for (const auto& [line, nodes] : machines) lines[nodes] += "  " + line + "\n";
   std::string text;
   for (const auto& [nodes, own] : lines)
-    text += (nodes.empty() ? "settings that are only stored" : "settings that change on " + few_names(nodes)) +
+    text += (nodes.empty() ? "settings that are only stored"
+                           : "settings that change on " + few_names(nodes)) +
             ":\n" + own;
   return text;
 }

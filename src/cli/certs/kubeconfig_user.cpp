@@ -8,6 +8,7 @@
 #include "cli/output.h"
 #include "cli/terminal.h"
 #include "config/duration.h"
+#include "kube/wrong_node.h"
 #include "kubernetes/api_balancer.h"
 #include "kubernetes/remedy_commands.h"
 #include "machines/access/fleet_access.h"

@@ -78,12 +78,14 @@ std::vector<SavedObject> objects_on(Remote& remote, const Path& spool, const Wor
 ObjectReaders readers_on(Remote& remote, const ObjectsOptions& options, const BackupChoice& choice,
                          const Tell& sink) {
   const auto history = [&] {
-    return read_frame(MemoryBytes(saved_on(remote, remote.spool(), {"--history"}, sink)), 0, nullptr);
+    return read_frame(MemoryBytes(saved_on(remote, remote.spool(), {"--history"}, sink)), 0,
+                      nullptr);
   };
   const auto from_etcd = [&](std::int64_t revision) {
     // The first argument stands for the backup, so that no object is taken for one.
-    return objects_on(remote, remote.spool(), {"--etcd-revision=" + std::to_string(revision), "--", "/"},
-                      options.selection, sink);
+    return objects_on(remote, remote.spool(),
+                      {"--etcd-revision=" + std::to_string(revision), "--", "/"}, options.selection,
+                      sink);
   };
   const auto from_backup = [&](const BackupFile& backup) {
     const auto path = remote.spool() / "backup";

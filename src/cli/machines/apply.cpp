@@ -24,6 +24,7 @@
 #include "phases/apply/survey.h"
 #include "phases/apply/workflow.h"
 #include "phases/backup/remote_backup.h"
+#include "phases/overview/fleet_findings.h"
 #include "phases/restore/loss.h"
 #include "plan/machines/selection.h"
 #include "plan/machines/survey.h"
@@ -64,17 +65,28 @@ void read_inputs(ApplyRequest& request, MachinesFile& file, const Ports& ports, 
   request.addons = read_addons(file, tools);
 }
 
+/// The run would renew it, although that is no step of the plan.
+void warn_of_own_kubeconfig(Driver& driver) {
+  const auto& ports = driver.runner.observed();
+  for (const auto& each : findings_of_this_computer(driver.file, driver.fleet, ports))
+    tell(ports.tell, {Event::Kind::warning, "", each.what + "; a run without --dry-run renews it"});
+}
+
+void take_flags(const MachinesOptions& machines, ApplyOptions& options) {
+  options.reviewed.asks_nobody = machines.yes;
+  options.review = options.reviewed;
+  options.saves_kubeconfig = !options.no_kubeconfig;
+  options.choices.prune |= options.prune_all;
+  options.choices.addons.prune |= options.prune_all;
+}
+
 void run_apply(const Globals& globals, const MachinesOptions& machines, ApplyOptions options) {
   Driver driver(globals, machines, machines.yes);
   if (options.exit_code && !driver.runner.dry_run())
     throw Error("--exit-code is only for a dry run", "add --dry-run", Exit::usage);
   refuse_excepted_control_planes(driver.file, machines);
   if (options.drains_for_patches) driver.file.drains_for_patches = *options.drains_for_patches;
-  options.reviewed.asks_nobody = machines.yes;
-  options.review = options.reviewed;
-  options.saves_kubeconfig = !options.no_kubeconfig;
-  options.choices.prune |= options.prune_all;
-  options.choices.addons.prune |= options.prune_all;
+  take_flags(machines, options);
   auto tools = driver.runner.ports_for_tools();
   read_inputs(options, driver.file, driver.runner.observed(), tools);
   driver.board.hold_warnings();
@@ -94,6 +106,7 @@ void run_apply(const Globals& globals, const MachinesOptions& machines, ApplyOpt
                           driver.runner);
     throw;
   }
+  if (driver.runner.dry_run() && options.saves_kubeconfig) warn_of_own_kubeconfig(driver);
   auto& report = driver.runner.observed().report;
   report.results.push_back(failures_result(driver.fleet));
   print_results(report, globals.output);
@@ -116,7 +129,8 @@ void add_team_flags(CLI::App& command, ApplyOptions& options) {
                    "or renames the cluster");
   command.add_option("--kubeconfig", options.kubeconfig,
                      "kubeconfig to add the cluster to; default: $KUBECONFIG, ~/.kube/config");
-  command.add_flag("--no-kubeconfig", options.no_kubeconfig, "issue no credential, as for a CI job")
+  command
+      .add_flag("--no-kubeconfig", options.no_kubeconfig, "issue no credential, as for a CI job")
       ->excludes("--kubeconfig");
 }
 

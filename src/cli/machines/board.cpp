@@ -27,7 +27,8 @@ std::string line_of(const std::string& machine, const std::string& words) {
 
 }  // namespace
 
-Board::Board(Progress progress, int verbosity, std::stop_token interrupt) : progress_(progress), verbosity_(verbosity), interrupt_(std::move(interrupt)) {
+Board::Board(Progress progress, int verbosity, std::stop_token interrupt)
+    : progress_(progress), verbosity_(verbosity), interrupt_(std::move(interrupt)) {
   if (progress == Progress::live)
     ticker_ = std::jthread([this](const std::stop_token& stop) { tick(stop); });
 }
@@ -115,7 +116,9 @@ void Board::update(const std::string& machine, const Json& event) {
     print(text);
   } else {
     line.running = false;
-    const auto* ending = kind == "ended" ? "done" : kind == "failed" ? "failed" : "no longer watched";
+    const auto* ending = kind == "ended"    ? "done"
+                         : kind == "failed" ? "failed"
+                                            : "no longer watched";
     line.detail = fmt::format("{} ({:.1f} s)", ending, seconds_since(line.began));
     print(line.detail);
   }

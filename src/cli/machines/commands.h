@@ -23,7 +23,7 @@ struct MachinesOptions {
   std::string file;  ///< "": the command is about this node
   bool accept_new_host_keys = false;
   int sudo_password_fd = -1;
-  std::string ssh_user;  ///< "": that of the file, or of ssh's configuration
+  std::string ssh_user;                 ///< "": that of the file, or of ssh's configuration
   std::vector<std::string> skip_hooks;  ///< as in RunChoices
   bool allow_downgrade = false;
   bool yes = false;                       ///< unless the command had a --yes of its own

@@ -211,9 +211,10 @@ std::shared_ptr<MachinesOptions> add_machines_file(CLI::App& command,
 void add_login_flags(CLI::App& command, MachinesOptions& options) {
   command.add_flag("--accept-new-host-keys", options.accept_new_host_keys,
                    "trust ssh host keys that are not known yet");
-  command.add_option("--ssh-user", options.ssh_user,
-                     "log in to all machines as this user; default: $KCLUSTER_SSH_USER, else as the "
-                     "file or ssh's configuration says")
+  command
+      .add_option("--ssh-user", options.ssh_user,
+                  "log in to all machines as this user; default: $KCLUSTER_SSH_USER, else as the "
+                  "file or ssh's configuration says")
       ->type_name("USER");
   command.add_option(
       "--sudo-password-fd", options.sudo_password_fd,

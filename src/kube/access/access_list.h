@@ -29,7 +29,7 @@ struct IssuedCredential {
 /// reach. Copies can be merged in any order, and a revocation outlasts every merge.
 struct AccessList {
   UserGrants users;
-  std::int64_t generation = 0;  ///< of `users`; the higher one counts
+  std::int64_t generation = 0;                          ///< of `users`; the higher one counts
   std::map<std::string, IssuedCredential> credentials;  ///< by ID
 
   bool empty() const { return generation == 0 && credentials.empty(); }

@@ -58,8 +58,8 @@ bool can_be_created(const Json& binding, const Client& api) {
 BindingChanges due_bindings(const AccessList& list, const Client& api, Time now) {
   BindingChanges changes{{}, wanted_bindings(list, now)};
   for (const std::string kind : {"ClusterRoleBinding", "RoleBinding"})
-    for (auto live : api.list(kRbac + lower(kind) + "s?labelSelector=" +
-                              percent_encoded(kCredentialLabel, "."))) {
+    for (auto live : api.list(kRbac + lower(kind) +
+                              "s?labelSelector=" + percent_encoded(kCredentialLabel, "."))) {
       live["apiVersion"] = "rbac.authorization.k8s.io/v1";
       live["kind"] = kind;
       if (std::erase_if(changes.to_create, [&](auto& each) { return is_same(live, each); }) == 0)

@@ -67,8 +67,9 @@ OwnCredential own_credential(const Json& saved, const Kubeconfig& admin, AccessK
   const auto previous_ca = credential.ca;
   const auto issued = keeper.issue(credential, kCredentialLifetime, admin);
   if (!issued)
-    return {admin, "",
-            "the CA's key is kept elsewhere, so this is admin.conf's own key, which cannot be revoked"};
+    return {
+        admin, "",
+        "the CA's key is kept elsewhere, so this is admin.conf's own key, which cannot be revoked"};
   const bool has_new_ca = !previous_ca.empty() && previous_ca != credential.ca;
   return {*issued,
           (previous_ca.empty() ? "issued the credential " : "renewed the credential ") +

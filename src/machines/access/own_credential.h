@@ -5,8 +5,8 @@
 namespace kcluster {
 
 struct OwnCredential {
-  Kubeconfig user;           ///< only its certificate and key count
-  std::string change = {};   ///< for the history; "": nothing was issued
+  Kubeconfig user;          ///< only its certificate and key count
+  std::string change = {};  ///< for the history; "": nothing was issued
   std::string warning = {};
 };
 

@@ -93,7 +93,8 @@ std::map<Path, Time> saved_admin_certificates(const std::string& ca, const Machi
     attempt([&] {
       const auto document = read_user_kubeconfig(path, ports.files);
       for (const auto& pem : refreshed_certificates(document, ca, absolute(file.source))) {
-        const Time expires(std::min<Moment>(Certificate::parse(pem, "").front().not_after(), limit));
+        const Time expires(
+            std::min<Moment>(Certificate::parse(pem, "").front().not_after(), limit));
         auto& first = found.try_emplace(path, expires).first->second;
         first = std::min(first, expires);
       }

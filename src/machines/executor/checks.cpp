@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/json_in.h"
 #include "host/await.h"
 #include "machines/executor/action_run.h"
 #include "machines/plan/maintenance.h"
@@ -33,6 +34,13 @@ Error unchecked_result(const Error& failure, const std::string& leader) {
   return error;
 }
 
+/// The machine that runs `reboot` stays cordoned until it has booted.
+bool is_about_to_reboot(const std::string& machine, const std::vector<PerformedAction>& performed) {
+  return std::ranges::any_of(performed, [&](const PerformedAction& each) {
+    return each.machine == machine && value_in(each.output, "/rebootFollows") == true;
+  });
+}
+
 std::optional<Error> look_once(const PlansAgain& closing, Survey gathered, Members& members) {
   members.fleet.refuse_if_unfit();
   gathered.leader = members.survey.leader;
@@ -42,7 +50,8 @@ std::optional<Error> look_once(const PlansAgain& closing, Survey gathered, Membe
   auto due = closing.due(now);
   FleetPlan unfinished;
   end_interrupted_maintenance(now.survey, unfinished);
-  std::ranges::move(due_steps(unfinished.actions()), std::back_inserter(due));
+  for (auto& step : due_steps(unfinished.actions()))
+    if (!is_about_to_reboot(step.machine, now.survey.performed)) due.push_back(std::move(step));
   members.survey = std::move(now.survey);
   if (due.empty()) return std::nullopt;
   Error error("the plan was carried out, but " + std::string(closing.otherwise),

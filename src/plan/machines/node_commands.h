@@ -47,7 +47,7 @@ NodeCommand dry_run(NodeCommand command);
 
 NodeCommand status();
 NodeCommand doctor();
-/// `settings` are those of phases/monitor/settings.h, as text.
+/// `settings` are those of phases/monitor/plan/settings.h, as text.
 NodeCommand install_monitor(const Secret& settings, bool sends_test_message);
 NodeCommand remove_monitor();
 NodeCommand uncordon_at_boot();

@@ -151,7 +151,7 @@ void adapt_to_rehearsal(Rehearsal rehearsal, MachinesFile& file) {
   if (rehearsal == Rehearsal::none) return;
   file.backup.reset();
   file.enables_backups = false;
-  file.notify.reset();  // its heartbeat would stand in for the original's
+  file.notify.reset();       // its heartbeat would stand in for the original's
   file.setup.hooks.clear();  // they may work on the original's balancers and storage
   file.virtual_ip.clear();
   file.holds_workloads = rehearsal == Rehearsal::workloads_held;

@@ -39,13 +39,14 @@ bool is_critical(std::int64_t bytes, std::int64_t quota) {
 }
 
 Remedy defragmentation() {
-  return {"free it; each member pauses for a moment", "kcluster etcd defrag"};
+  return {"free it; each member pauses for a moment", "kcluster etcd defrag", "", "etcd defrag"};
 }
 
 Remedy larger_quota(std::int64_t quota) {
-  return {"delete what fills it, or raise the quota (with a Machines file, in etcd.local.extraArgs)",
-          fmt::format("kcluster reconfigure apply --set etcd.local.extraArgs.quota-backend-bytes={}",
-                      2 * quota)};
+  return {
+      "delete what fills it, or raise the quota (with a Machines file, in etcd.local.extraArgs)",
+      fmt::format("kcluster reconfigure apply --set etcd.local.extraArgs.quota-backend-bytes={}",
+                  2 * quota)};
 }
 
 }  // namespace
@@ -84,14 +85,16 @@ HealthFindings etcd_space_findings(const ClusterStatus& status, Time now) {
   const auto growth =
       quota > 0 ? forecast(status.fill_history, "etcd", {used, quota}, now) : std::nullopt;
   if (growth || is_critical(size, quota)) {
-    auto what = fmt::format("etcd has {} of its quota of {} ({} in use), at which it refuses writes",
-                            size_text(size), size_text(quota), size_text(used));
+    auto what =
+        fmt::format("etcd has {} of its quota of {} ({} in use), at which it refuses writes",
+                    size_text(size), size_text(quota), size_text(used));
     if (growth)
       what += fmt::format("; at {} a day, that is {}", size_text(growth->bytes_per_day),
                           due_text(growth->full, now));
-    const bool is_soon = is_critical(size, quota) || severity_by(growth->full, now) == Severity::problem;
+    const bool is_soon =
+        is_critical(size, quota) || severity_by(growth->full, now) == Severity::problem;
     return {{is_soon ? Severity::problem : Severity::warning, "etcd-quota", "", "", what,
-             growth || is_critical(used, quota) ? larger_quota(quota) : defragmentation(),
+             growth || used > quota / 2 ? larger_quota(quota) : defragmentation(),
              growth ? std::optional(growth->full) : std::nullopt}};
   }
   if (!is_fragmented(*member) || (status.has_monitor && may_defragment_unnoticed(*status.etcd)))

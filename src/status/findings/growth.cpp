@@ -27,8 +27,8 @@ std::optional<double> steady_rate(const std::vector<FillSample>& samples) {
   auto from = samples.begin();
   for (int index = 1; index <= kParts; ++index) {
     const auto end = samples.front().time + part * index - std::chrono::minutes(1);
-    const auto to = std::ranges::find_if(
-        from, samples.end(), [&](const FillSample& each) { return each.time >= end; });
+    const auto to = std::ranges::find_if(from, samples.end(),
+                                         [&](const FillSample& each) { return each.time >= end; });
     if (to == samples.end() || to->time == from->time) return std::nullopt;
     const auto rate =
         static_cast<double>(to->fill.used - from->fill.used) / Days(to->time - from->time).count();

@@ -99,9 +99,8 @@ std::optional<HealthFinding> finding_of_copy(const Path& path, const Kubeconfig&
   const auto stat = files.look(path).value_or(Stat());
   return expiring_kubeconfig(
       path, Time(own.not_after()),
-      {"copy it again",
-       fmt::format("install --backup=numbered -m 600 -o {} -g {} {} {}", stat.uid, stat.gid,
-                   paths::admin_conf, shell_word(path.string()))},
+      {"copy it again", fmt::format("install --backup=numbered -m 600 -o {} -g {} {} {}", stat.uid,
+                                    stat.gid, paths::admin_conf, shell_word(path.string()))},
       now);
 }
 
@@ -109,8 +108,8 @@ std::optional<HealthFinding> finding_of_copy(const Path& path, const Kubeconfig&
 
 bool is_renewal_overdue(Time begins, Time expires, Time now) {
   constexpr int kLastPart = 12;
-  return expires - now <= std::min<Time::duration>((expires - begins) / kLastPart,
-                                                   kCertificateNotice);
+  return expires - now <=
+         std::min<Time::duration>((expires - begins) / kLastPart, kCertificateNotice);
 }
 
 HealthFindings certificate_findings(const ClusterStatus& status, Time now) {
@@ -168,15 +167,15 @@ HealthFindings kubeconfig_copy_findings(const Files& files, const std::string& n
 std::optional<HealthFinding> expiring_kubeconfig(const Path& path, Time expires, Remedy remedy,
                                                  Time now) {
   if (expires - now > kCertificateNotice) return std::nullopt;
-  return HealthFinding{severity_by(expires, now),
-                       "kubeconfig-expires",
-                       path,
-                       "",
-                       fmt::format("kubectl's certificate in {} {} {}", path.string(),
-                                   expires <= now ? "has expired" : "expires",
-                                   due_text(expires, now)),
-                       std::move(remedy),
-                       expires};
+  return HealthFinding{
+      severity_by(expires, now),
+      "kubeconfig-expires",
+      path,
+      "",
+      fmt::format("kubectl's certificate in {} {} {}", path.string(),
+                  expires <= now ? "has expired" : "expires", due_text(expires, now)),
+      std::move(remedy),
+      expires};
 }
 
 }  // namespace kcluster

@@ -66,7 +66,8 @@ Outlook::ClusterPart Outlook::look_at_objects(const StatusQuery& query, const Ap
     if (found.silence) part.late.push_back(what + found.why);
   };
   take("the workloads: ", attempt([&] { return workload_findings(seen.nodes, api, now); }));
-  take("the users' access: ", attempt([&] { return revoked_access_findings(query.files, api, now); }));
+  take("the users' access: ",
+       attempt([&] { return revoked_access_findings(query.files, api, now); }));
   take("the webhooks' certificates: ", served.get());
   return part;
 }

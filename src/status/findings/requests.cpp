@@ -73,7 +73,11 @@ void find_confined_workloads(const Client& api, RequestSide& side) {
     }
   if (const auto pod = crowded_dns_pod(api))
     side.findings.push_back(
-        {Severity::warning, "dns-on-one-node", "", "", "all pods of CoreDNS run on " + pod->node,
+        {Severity::warning,
+         "dns-on-one-node",
+         "",
+         "",
+         "all pods of CoreDNS run on " + pod->node,
          {"to move one", "kubectl -n kube-system delete pod " + shell_word(pod->name)}});
 }
 
@@ -107,13 +111,13 @@ HealthFindings findings_of_webhooks(const Client& api, const Http& http) {
   attempt([&] {
     for (const auto& hook : unreachable_webhooks(api, http))
       if (hook.concerns_cluster)
-        found.push_back({Severity::problem,
-                         "webhook",
-                         hook.kind + "/" + hook.name,
-                         "",
-                         hook.what(),
-                         {"restore its pods; until then, save and delete the configuration",
-                          hook.removal()}});
+        found.push_back(
+            {Severity::problem,
+             "webhook",
+             hook.kind + "/" + hook.name,
+             "",
+             hook.what(),
+             {"restore its pods; until then, save and delete the configuration", hook.removal()}});
   });
   return found;
 }
@@ -149,9 +153,8 @@ RequestSide try_requests(const StatusQuery& query, const ApiStatus& seen, const 
   auto asked = std::async(in_thread, [&] { return try_kubelets(seen.nodes, *http, time); });
   auto hooks = std::async(in_thread, [&] { return findings_of_webhooks(api, *http); });
   auto objects = std::async(in_thread, [&] { return findings_of_objects(api); });
-  auto proxy = std::async(in_thread, [&] {
-    return attempt([&] { return look_at_proxy_server(api, server, query); });
-  });
+  auto proxy = std::async(
+      in_thread, [&] { return attempt([&] { return look_at_proxy_server(api, server, query); }); });
   RequestSide side;
   attempt([&] { add_unless_starting("aggregated-api", unavailable_apis(api, now), side); });
   try_pod_network(api, *http, now, side);

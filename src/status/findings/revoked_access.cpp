@@ -19,7 +19,10 @@ HealthFindings revoked_access_findings(const Files& files, const Client& api, Ti
         std::ranges::count(found, each->first, &HealthFinding::subject) > 0)
       continue;
     const auto words = "kubeconfig revoke " + shell_word(each->first);
-    found.push_back({HealthFinding::Severity::problem, "revoked-access", each->first, "",
+    found.push_back({HealthFinding::Severity::problem,
+                     "revoked-access",
+                     each->first,
+                     "",
                      "a revoked credential of " + each->second.name + " has its rights again",
                      {"", "kcluster " + words, "", words}});
   }

@@ -48,8 +48,8 @@ bool has_bundle_of_controller(const Json& object) {
 
 void add_once(CalledServer server, std::vector<CalledServer>& servers) {
   const auto same = std::ranges::find_if(servers, [&](const CalledServer& each) {
-    return each.kind == server.kind && each.name == server.name &&
-           each.place() == server.place() && each.ca_bundle == server.ca_bundle;
+    return each.kind == server.kind && each.name == server.name && each.place() == server.place() &&
+           each.ca_bundle == server.ca_bundle;
   });
   if (same == servers.end())
     servers.push_back(std::move(server));
@@ -60,12 +60,14 @@ void add_once(CalledServer server, std::vector<CalledServer>& servers) {
 std::vector<CalledServer> called_servers(const Client& api) {
   std::vector<CalledServer> servers;
   for (const std::string kind : {"ValidatingWebhookConfiguration", "MutatingWebhookConfiguration"})
-    for (const auto& object : api.list("/apis/admissionregistration.k8s.io/v1/" + lower(kind) + "s"))
+    for (const auto& object :
+         api.list("/apis/admissionregistration.k8s.io/v1/" + lower(kind) + "s"))
       for (const auto& hook : list_in(object, "/webhooks"))
-        add_once({kind, string_in(object, "/metadata/name"), value_in(hook, "/clientConfig/service"),
-                  string_in(hook, "/clientConfig/url"), string_in(hook, "/clientConfig/caBundle"),
-                  string_in(hook, "/failurePolicy") != "Ignore", has_bundle_of_controller(object)},
-                 servers);
+        add_once(
+            {kind, string_in(object, "/metadata/name"), value_in(hook, "/clientConfig/service"),
+             string_in(hook, "/clientConfig/url"), string_in(hook, "/clientConfig/caBundle"),
+             string_in(hook, "/failurePolicy") != "Ignore", has_bundle_of_controller(object)},
+            servers);
   for (const auto& object : api.list("/apis/apiregistration.k8s.io/v1/apiservices"))
     if (const auto bundle = string_in(object, "/spec/caBundle"); !bundle.empty())
       servers.push_back({"APIService", string_in(object, "/metadata/name"),
@@ -113,8 +115,8 @@ Handshake shake_hands(const Endpoint& peer, const Dial& dial) {
 }
 
 HealthFinding finding_of(const CalledServer& server, const std::string& what) {
-  const auto renewal = fmt::format("give {} a new certificate, and put its CA into the caBundle",
-                                   server.place());
+  const auto renewal =
+      fmt::format("give {} a new certificate, and put its CA into the caBundle", server.place());
   return {server.is_required ? Severity::problem : Severity::warning,
           "webhook-certificate",
           fmt::format("{}/{} {}", server.kind, server.name, server.place()),
@@ -125,9 +127,9 @@ HealthFinding finding_of(const CalledServer& server, const std::string& what) {
 }
 
 HealthFinding refusal_of(const CalledServer& server, const std::string& why) {
-  auto finding = finding_of(server, fmt::format("is refused ({}), so {}", why,
-                                                server.is_required ? "requests fail"
-                                                                   : "the webhook is skipped"));
+  auto finding = finding_of(
+      server, fmt::format("is refused ({}), so {}", why,
+                          server.is_required ? "requests fail" : "the webhook is skipped"));
   if (!server.is_required || !server.is_webhook()) return finding;
   finding.remedy.advice += "; until then, save and delete the configuration";
   finding.remedy.command = BlockingWebhook{server.kind, server.name}.removal();
@@ -144,7 +146,8 @@ std::optional<HealthFinding> try_server(const CalledServer& server, const Client
     chain.push_back(std::ranges::max(Certificate::parse(peer.authorities, "caBundle"), {},
                                      &Certificate::not_after));
   const auto first = std::ranges::min(chain, {}, &Certificate::not_after);
-  if (first.not_after() > std::chrono::floor<Seconds>(now) + kCertificateNotice) return std::nullopt;
+  if (first.not_after() > std::chrono::floor<Seconds>(now) + kCertificateNotice)
+    return std::nullopt;
   const Time due(first.not_after());
   if (server.renews_itself && !is_renewal_overdue(Time(first.not_before()), due, now))
     return std::nullopt;

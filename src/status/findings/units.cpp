@@ -28,13 +28,12 @@ std::optional<HealthFinding> finding_of(const ServiceFault& fault, const std::st
   const bool is_off = is_timer && fault.kind != ServiceFault::Kind::no_program;
   const bool still_runs = !is_timer && fault.unit.active;
   const bool is_warning = is_off || (still_runs && fault.kind != ServiceFault::Kind::no_program);
-  return HealthFinding{
-      is_warning ? Severity::warning : Severity::problem,
-      is_timer || is_warning ? "service-disabled" : "service-broken",
-      fault.unit.name,
-      node,
-      fault.what,
-      {fault.advice, fault.command, node}};
+  return HealthFinding{is_warning ? Severity::warning : Severity::problem,
+                       is_timer || is_warning ? "service-disabled" : "service-broken",
+                       fault.unit.name,
+                       node,
+                       fault.what,
+                       {fault.advice, fault.command, node}};
 }
 
 /// systemd's word counts for a run that was killed, or that could not start.
@@ -56,7 +55,8 @@ std::optional<HealthFinding> failure_of(const Service& service, const SeenUnit& 
   const auto age = has_time ? now - failure->since : Time::duration(0);
   if (has_time && timer != certs_renew_timer && age < kTransient) return std::nullopt;
   return HealthFinding{
-      age > kTooLong || (has_time && timer == monitor_timer) ? Severity::problem : Severity::warning,
+      age > kTooLong || (has_time && timer == monitor_timer) ? Severity::problem
+                                                             : Severity::warning,
       "timer-failing",
       timer,
       node,
@@ -83,8 +83,8 @@ HealthFindings unit_findings(const NodeServices& services, const std::string& no
       found.push_back(*std::move(finding));
   }
   if (const auto fault = backup_timer_fault(files, system, now); !fault.what.empty())
-    found.push_back({Severity::problem, "backup-failing", fault.timer, node,
-                     fault.what, run_again(fault.timer, node)});
+    found.push_back({Severity::problem, "backup-failing", fault.timer, node, fault.what,
+                     run_again(fault.timer, node)});
   return found;
 }
 

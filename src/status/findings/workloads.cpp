@@ -84,8 +84,10 @@ bool still_lacks_pods(const std::string& kind, const Json& controller) {
   if (kind == "ReplicaSet")
     return of_type(list_in(controller, "/status/conditions"), "ReplicaFailure") != nullptr;
   const bool is_daemon = kind == "DaemonSet";
-  const auto wanted = count_in(controller, is_daemon ? "/status/desiredNumberScheduled" : "/spec/replicas");
-  const auto there = count_in(controller, is_daemon ? "/status/currentNumberScheduled" : "/status/replicas");
+  const auto wanted =
+      count_in(controller, is_daemon ? "/status/desiredNumberScheduled" : "/spec/replicas");
+  const auto there =
+      count_in(controller, is_daemon ? "/status/currentNumberScheduled" : "/status/replicas");
   return there < wanted && (is_daemon || there == count_in(controller, "/status/readyReplicas"));
 }
 
@@ -117,17 +119,20 @@ void add_refused(const Client& api, Time now, std::map<WorkloadId, std::string>&
     if (!created || now - *created < kStarting || !still_lacks_pods(id.kind, controller)) continue;
     const auto& owner = value_in(controller, "/metadata/ownerReferences/0");
     const bool has_deployment = string_in(owner, "/kind") == "Deployment";
-    reasons[has_deployment ? WorkloadId{id.space, string_in(owner, "/name"), "Deployment"} : id] = why;
+    reasons[has_deployment ? WorkloadId{id.space, string_in(owner, "/name"), "Deployment"} : id] =
+        why;
   }
 }
 
 void add_unschedulable(const HealthFindings& lost, const Client& api, Time now,
                        std::map<WorkloadId, std::string>& reasons) {
   constexpr std::chrono::minutes kPatience{2};
-  for (const auto& object : api.list("/api/v1/pods?limit=200&fieldSelector=status.phase%3DPending")) {
+  for (const auto& object :
+       api.list("/api/v1/pods?limit=200&fieldSelector=status.phase%3DPending")) {
     const PodSummary pod(object);
     const auto is_lost = [&](const std::string& claim) {
-      return std::ranges::count(lost, pod.workload.space + "/" + claim, &HealthFinding::subject) > 0;
+      return std::ranges::count(lost, pod.workload.space + "/" + claim, &HealthFinding::subject) >
+             0;
     };
     const auto* condition = of_type(list_in(object, "/status/conditions"), "PodScheduled");
     if (condition == nullptr || !pod.unschedulable || pod.terminating ||

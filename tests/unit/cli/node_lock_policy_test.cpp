@@ -31,9 +31,11 @@ TEST_CASE("every node lock policy names an existing command") {
 TEST_CASE(
     "every command takes the node lock before it changes the node, but those that say why not") {
   const std::set<std::string> itself{
-      "kcluster agent",       "kcluster api-balancer sync", "kcluster virtual-ip sync",
-      "kcluster etcd backup", "kcluster etcd drill",        "kcluster pod-network sync",
-      "kcluster recover",     "kcluster virtual-ip check",  "kcluster etcd objects"};
+      "kcluster agent",          "kcluster api-balancer sync", "kcluster virtual-ip sync",
+      "kcluster etcd backup",    "kcluster etcd drill",        "kcluster pod-network sync",
+      "kcluster recover",        "kcluster virtual-ip check",  "kcluster etcd objects",
+      "kcluster kubeconfig",     "kcluster kubeconfig list",   "kcluster kubeconfig revoke",
+      "kcluster kubeconfig user"};
   std::set<std::string> found;
   for (const auto& command : commands())
     if (node_lock_policy(command).by == By::itself) found.insert(command);

@@ -39,7 +39,8 @@ struct TeamCluster {
     Names found;
     for (const std::string path : {"clusterrolebindings", "namespaces/shop/rolebindings"})
       for (const auto& each : api.list("/apis/rbac.authorization.k8s.io/v1/" + path))
-        found.push_back(string_in(each, "/subjects/0/name") + " " + string_in(each, "/roleRef/name"));
+        found.push_back(string_in(each, "/subjects/0/name") + " " +
+                        string_in(each, "/roleRef/name"));
     return found;
   }
 };

@@ -9,7 +9,7 @@ namespace kcluster {
 namespace {
 
 Notification about(const std::string& what, std::size_t count = 1) {
-  const HealthFinding finding{HealthFinding::Severity::problem, "no-pods", "a", "w1", what,
+  const HealthFinding finding{HealthFinding::Severity::problem,      "no-pods", "a", "w1", what,
                               {"see more", "kubectl get pods", "w1"}};
   return notification_of({HealthFindings(count, finding), {}}, "shop", "cp");
 }
@@ -31,14 +31,16 @@ kubernetesVersion: v1.36.3
 }  // namespace
 
 TEST_CASE("a user's text stays text in Slack") {
-  const auto text = string_in(parse_json(request_for(about("<!channel> & co"), "slack").body), "/text");
+  const auto text =
+      string_in(parse_json(request_for(about("<!channel> & co"), "slack").body), "/text");
   CHECK(text ==
         "cluster shop: 1 problem (from cp)\n"
         "problem: on w1, &lt;!channel&gt; &amp; co; see more: `kubectl get pods` on w1\n");
 }
 
 TEST_CASE("ntfy gets plain text that is short enough, with a title and a priority") {
-  const auto request = request_for(about("first\nproblem: forged " + std::string(300, 'x'), 40), "ntfy");
+  const auto request =
+      request_for(about("first\nproblem: forged " + std::string(300, 'x'), 40), "ntfy");
   CHECK(request.body.size() < 4096);
   CHECK_THAT(request.body, Catch::EndsWith("more; see `kcluster status`\n") &&
                                !Catch::Contains("\nproblem: forged"));
@@ -47,7 +49,9 @@ TEST_CASE("ntfy gets plain text that is short enough, with a title and a priorit
 }
 
 TEST_CASE("the format follows from the URL's host") {
-  const auto format = [](const std::string& keys) { return monitor_settings(file_with(keys)).format; };
+  const auto format = [](const std::string& keys) {
+    return monitor_settings(file_with(keys)).format;
+  };
   CHECK(format("{url: 'https://hooks.slack.com/services/T/B/x'}") == "slack");
   CHECK(format("{url: 'https://ntfy.example.com/topic'}") == "ntfy");
   CHECK(format("{url: 'https://example.com/ntfy'}") == "json");
@@ -55,8 +59,9 @@ TEST_CASE("the format follows from the URL's host") {
 }
 
 TEST_CASE("no error and no saved key quotes the URL") {
-  for (const auto* keys : {"{url: hooks.slack.com/hush}", "{url: 'https://a/hush', urlFile: x}",
-                           "{url: 'https://a/hush', delay: soon}", "{heartbeat: 'https://a/hush me'}"}) {
+  for (const auto* keys :
+       {"{url: hooks.slack.com/hush}", "{url: 'https://a/hush', urlFile: x}",
+        "{url: 'https://a/hush', delay: soon}", "{heartbeat: 'https://a/hush me'}"}) {
     INFO(keys);
     try {
       file_with(keys);

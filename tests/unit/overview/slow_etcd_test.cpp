@@ -80,7 +80,15 @@ struct ControlPlanes {
   MemoryClock clock;
   Report report;
   std::shared_ptr<BusyEtcd> etcd = std::make_shared<BusyEtcd>();
-  Ports ports{files, system, clock, report, {}, {}, [](auto&) { return std::nullopt; }, {}, [this](auto&) { return etcd; }};
+  Ports ports{files,
+              system,
+              clock,
+              report,
+              {},
+              {},
+              [](auto&) { return std::nullopt; },
+              {},
+              [this](auto&) { return etcd; }};
   Runner runner{{ports}, {.command = "kcluster doctor"}};
   std::set<std::string> off;
   MachinesFile file;

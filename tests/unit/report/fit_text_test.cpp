@@ -34,9 +34,16 @@ TEST_CASE("a long cell continues within its column, and what follows the table s
   CHECK(fit_text(table, 80) == table);
 }
 
+TEST_CASE("a remedy that is too long for its column stands whole below its row") {
+  CHECK(fit_text("CHECK  RESULT\nClock  is off\n       try: `timedatectl set-ntp true`\n", 35) ==
+        "CHECK  RESULT\nClock  is off\n  try: `timedatectl set-ntp true`\n");
+}
+
 TEST_CASE("a long setting continues with an indent") {
-  CHECK(fit_text("settings that change:\n  ciphers: not set -> TLS_AES_128,TLS_AES_256,TLS_CHACHA\n", 40) ==
-        "settings that change:\n  ciphers: not set ->\n      TLS_AES_128,TLS_AES_256,TLS_CHACHA\n");
+  CHECK(
+      fit_text("settings that change:\n  ciphers: not set -> TLS_AES_128,TLS_AES_256,TLS_CHACHA\n",
+               40) ==
+      "settings that change:\n  ciphers: not set ->\n      TLS_AES_128,TLS_AES_256,TLS_CHACHA\n");
 }
 
 TEST_CASE("any table of up to six columns fits into 80, and loses no character") {

@@ -30,7 +30,9 @@ TEST_CASE("a backup timer that has missed two runs is a fault, unless the node h
   note_backup({last, "/backup/a.tar", 7}, files);
   system.machine.unit_files["kcluster-etcd-backup.timer"] = "enabled";
   system.machine.programs["systemd-analyze"] = {0, runs("2h 5min ago"), ""};
-  const auto fault = [&] { return backup_timer_fault(files, system, last + std::chrono::days(2)).what; };
+  const auto fault = [&] {
+    return backup_timer_fault(files, system, last + std::chrono::days(2)).what;
+  };
   CHECK_THAT(fault(), Catch::StartsWith("backups are scheduled daily, but the last good backup"));
 
   SECTION("one missed run") { system.machine.programs["systemd-analyze"].out = runs("5h left"); }

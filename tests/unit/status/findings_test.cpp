@@ -45,8 +45,11 @@ Names with_certificates(std::vector<CertificateStatus> certificates) {
 
 ClusterStatus with_etcd(std::int64_t size, std::int64_t in_use, std::int64_t quota) {
   auto status = healthy();
-  const EtcdStatus member{.member_id = 1, .db_size = size * kMib, .db_in_use = in_use * kMib,
-                          .db_quota = quota * kMib, .leader = 1};
+  const EtcdStatus member{.member_id = 1,
+                          .db_size = size * kMib,
+                          .db_in_use = in_use * kMib,
+                          .db_quota = quota * kMib,
+                          .leader = 1};
   status.etcd = EtcdHealth{{{{1, "cp", {"https://p"}, {"https://c"}}, "https://c", {member}}}};
   return status;
 }
@@ -62,7 +65,9 @@ FillHistory history_of(const std::string& subject, const std::function<Fill(int)
 }  // namespace
 
 TEST_CASE("what expires within two weeks is a problem, and within four a warning") {
-  const auto leaf = [](int left) { return with_certificates({{"apiserver.crt", kNow + days(left)}}); };
+  const auto leaf = [](int left) {
+    return with_certificates({{"apiserver.crt", kNow + days(left)}});
+  };
   CHECK(leaf(29).empty());
   CHECK(leaf(20) == Names{"warning expires-soon"});
   CHECK(leaf(3) == Names{"problem expires-soon"});
@@ -74,12 +79,14 @@ TEST_CASE("a CA that expires takes the place of the certificates that it cuts sh
   const auto end = kNow + days(5);
   CHECK(with_certificates({{"ca.crt", end, true}, {"apiserver.crt", end}}) ==
         Names{"problem ca-expires-soon"});
-  CHECK(with_certificates({{"ca.crt", kNow + days(170), true}}) == Names{"warning ca-expires-soon"});
+  CHECK(with_certificates({{"ca.crt", kNow + days(170), true}}) ==
+        Names{"warning ca-expires-soon"});
 }
 
 TEST_CASE("a kubelet's certificate counts once the kubelet should have renewed it") {
   const auto kubelet = [](int age, int left) {
-    return with_certificates({{paths::kubelet_conf, kNow + days(left), false, kNow - days(age), true}});
+    return with_certificates(
+        {{paths::kubelet_conf, kNow + days(left), false, kNow - days(age), true}});
   };
   CHECK(kubelet(6, 1).empty());
   CHECK(kubelet(355, 10) == Names{"problem kubelet-not-rotating"});
@@ -125,7 +132,8 @@ TEST_CASE("unused space is a finding unless the monitor will free it") {
 TEST_CASE("etcd 3.5 has the quota of its manifest") {
   MemoryFiles files;
   files.write("/etc/kubernetes/manifests/etcd.yaml",
-              "spec: {containers: [{name: etcd, command: [etcd, --quota-backend-bytes=67108864]}]}", {});
+              "spec: {containers: [{name: etcd, command: [etcd, --quota-backend-bytes=67108864]}]}",
+              {});
   auto status = with_etcd(57, 56, 0);
   CHECK(seen_in(status).empty());
   add_quota_of_manifest(*status.etcd, files);

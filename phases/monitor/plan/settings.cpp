@@ -1,4 +1,4 @@
-#include "phases/monitor/settings.h"
+#include "phases/monitor/plan/settings.h"
 
 #include "base/error.h"
 #include "base/host_port.h"
@@ -42,12 +42,13 @@ Secret settings_text(const MonitorSettings& settings) {
 MonitorSettings parse_monitor_settings(const std::string& text) {
   const auto fields = parse_json(text);
   const auto& delay = value_in(fields, "/delaySeconds");
-  MonitorSettings settings{string_in(fields, "/cluster"),
-                           Secret(string_in(fields, "/url")),
-                           Secret(string_in(fields, "/heartbeat")),
-                           string_in(fields, "/format"),
-                           Secret(string_in(fields, "/command")),
-                           Seconds(delay.is_number_unsigned() ? delay.get<std::uint32_t>() : 0)};
+  MonitorSettings settings{
+      string_in(fields, "/cluster"),
+      Secret(string_in(fields, "/url")),
+      Secret(string_in(fields, "/heartbeat")),
+      string_in(fields, "/format"),
+      Secret(string_in(fields, "/command")),
+      std::chrono::seconds(delay.is_number_unsigned() ? delay.get<std::uint32_t>() : 0)};
   const auto is_valid = [](const Secret& url) { return url.empty() || is_web_url(url.reveal()); };
   if (!fields.is_object() || !is_valid(settings.url) || !is_valid(settings.heartbeat))
     throw Error("the monitor's settings are not valid", "write them again: kcluster apply -f FILE",

@@ -1,10 +1,9 @@
 #pragma once
+#include <chrono>
 #include <string>
 
 #include "base/secret.h"
 #include "config/machines.h"
-#include "host/clock.h"
-#include "host/files.h"
 
 namespace kcluster {
 
@@ -14,7 +13,7 @@ struct MonitorSettings {
   Secret url = {}, heartbeat = {};
   std::string format = {};  ///< "slack", "ntfy" or "json"
   Secret command = {};
-  Seconds delay{0};
+  std::chrono::seconds delay{0};
 
   bool sends_messages() const { return !url.empty() || !command.empty(); }
   bool notifies() const { return sends_messages() || !heartbeat.empty(); }
