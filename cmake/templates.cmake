@@ -2,7 +2,8 @@
 file(GLOB_RECURSE KCLUSTER_TEMPLATES CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/templates/*)
 # `kcluster apply` brings these to machines that have no package of kcluster.
 foreach(file scripts/setup-common.sh scripts/setup-container.sh scripts/setup-kubetools.sh
-             scripts/upgrade-runtime.sh scripts/bundle-packages.sh packaging/10-kcluster.conf)
+             scripts/upgrade-runtime.sh scripts/update-packages.sh
+             scripts/bundle-packages.sh packaging/10-kcluster.conf)
   list(APPEND KCLUSTER_TEMPLATES ${CMAKE_SOURCE_DIR}/${file})
 endforeach()
 

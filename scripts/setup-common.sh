@@ -12,6 +12,8 @@ update_problems=  # the warnings and errors of the last `apt-get update`
 key_remedy=       # for an expired key among those
 newest_keys=      # the projects whose stored key is now the newest that they publish
 lock_limit=600    # seconds; cloud-init and unattended-upgrades keep apt busy on a new machine
+# An archive may replace these by another minor version, so they are held. src/status/findings/held_packages.cpp has them too.
+runtime_packages=(containerd containerd.io cri-o runc crun kubernetes-cni containernetworking-plugins)
 bundled=${KCLUSTER_PACKAGES:-} # a directory with a bundle's packages, which is then apt's only source
 
 # The proxy that `kcluster apply` has set up, for apt and for downloading keys.
@@ -239,6 +241,73 @@ install_packages() { # PACKAGE...
   if [ ${#missing[@]} -gt 0 ]; then
     apt_install "${missing[@]}"
   fi
+}
+
+# Installs from files alone: apt would prefer a source's package of the same version.
+install_files() { # FILE|OPTION...
+  run_apt apt-get install -q -y "${bundle_options[@]:1}" --no-install-recommends --allow-downgrades --allow-change-held-packages \
+    -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold "$@"
+}
+
+configure_pending_packages() {
+  run_apt dpkg --force-confdef --force-confold --configure -a || true
+}
+
+hold_packages() { # PACKAGE...
+  local name held
+  held=$(apt-mark showhold)
+  for name in "$@"; do
+    grep -qxF "$name" <<<"$held" || run_apt apt-mark hold "$name" || fail_apt "apt-mark could not hold $name" "apt-mark hold $name"
+  done
+}
+
+hold_runtime() {
+  local names
+  mapfile -t names < <(dpkg-query -W -f '${db:Status-Status} ${Package}\n' "${runtime_packages[@]}" 2>/dev/null | sed -n 's/^installed //p')
+  hold_packages "${names[@]}"
+}
+
+# Prints "PATH<tab>WHERE IT IS" for each of a package's files that exists. A link with files below it, such as /bin, stands
+# for a directory of the package, and is left out.
+packaged_files() { # PACKAGE
+  local name place
+  LC_ALL=C dpkg-query --listfiles "$1" | awk '
+    /^\// { names[++count] = places[count] = $0; sub(/\/[^\/]*$/, ""); has_files[$0] }
+    /^(locally )?diverted / { sub(/^[^:]*: /, ""); places[count] = $0 }
+    END { for (n = 1; n <= count; n++) if (!(names[n] in has_files) && names[n] != "/.") print names[n] "\t" places[n] }' |
+    while IFS=$'\t' read -r name place; do
+      if [[ -e $place || -L $place ]]; then printf '%s\t%s\n' "$name" "$place"; fi
+    done
+}
+
+# Prints the package's configuration files that are as it has brought them.
+unedited_conffiles() { # PACKAGE
+  dpkg-query -W -f '${Conffiles}\n' "$1" | sed -nE 's/^ (.*) ([0-9a-f]{32})$/\2  \1/p' |
+    { LC_ALL=C md5sum --check 2>/dev/null || true; } | sed -n 's/: OK$//p'
+}
+
+# Packs an installed package into DIRECTORY/PACKAGE.deb, because its repository may no longer have it. It leaves out edited
+# configuration files: dpkg would take them for the originals, and replace them the next time.
+save_package() { # PACKAGE DIRECTORY
+  local root=$2/root files=$2/files name place
+  install -d -m 755 "$root" "$root/DEBIAN"
+  unedited_conffiles "$1" >"$2/unedited"
+  dpkg-query -W -f '${Conffiles}\n' "$1" | sed -nE 's/^ (.*) ([0-9a-f]{32}|newconffile)( .*)?$/\1/p' |
+    { grep -vxFf "$2/unedited" || true; } >"$2/left-out"
+  packaged_files "$1" | awk -F '\t' 'FILENAME != "-" { out[$0]; next } !($1 in out)' "$2/left-out" - >"$files"
+  awk -F '\t' '$1 == $2 { print "." $1 }' "$files" |
+    tar -C / -c --no-recursion --hard-dereference --verbatim-files-from --files-from - | tar -C "$root" -xp
+  while IFS=$'\t' read -r name place; do
+    mkdir -p "$root${name%/*}" && cp -a "$place" "$root$name"
+  done < <(awk -F '\t' '$1 != $2' "$files")
+  awk -F '\t' 'FILENAME == ARGV[1] { unedited[$0]; next } $1 in unedited { print $1 }' "$2/unedited" "$files" >"$root/DEBIAN/conffiles"
+  for name in $(dpkg-query --control-list "$1"); do
+    dpkg-query --control-show "$1" "$name" >"$root/DEBIAN/$name"
+    [[ ! $name =~ ^((pre|post)(inst|rm)|config)$ ]] || chmod 755 "$root/DEBIAN/$name"
+  done
+  dpkg-query --status "$1" | awk '/^[^ ]/ { skip = /^(Status|Conffiles|Config-Version|Triggers-[A-Za-z]*):/ } !skip' >"$root/DEBIAN/control"
+  dpkg-deb -Znone --build "$root" "$2/${1/:/_}.deb" >/dev/null
+  rm -r --one-file-system "$root" "$files" "$2/unedited" "$2/left-out"
 }
 
 # The next three serve the key `packages` of a Machines file.

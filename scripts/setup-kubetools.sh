@@ -144,15 +144,6 @@ install_crictl() {
   fi
 }
 
-hold() {
-  local tool
-  for tool in "${tools[@]}"; do
-    if ! grep -qx "$tool" <<<"$(apt-mark showhold)"; then  # a pipe would break at the first match
-      run_apt apt-mark hold "$tool" || fail_apt "apt-mark could not hold $tool" "apt-mark hold $tool"
-    fi
-  done
-}
-
 read_words "$@"
 if [ -n "$only_kubectl" ]; then
   require_apt
@@ -171,10 +162,11 @@ else
   if [ -n "$keep_swap" ]; then allow_swap; else swap_off; fi
   install_tools
   install_crictl
+  hold_runtime
 fi
 if [ -n "$bundled" ] && ! in_bundle iptables && ! command -v iptables >/dev/null; then
   warn "the bundle lacks iptables; one that this kcluster creates has it"
 fi
-hold
+hold_packages "${tools[@]}"
 enable_unit kubelet.service
 if [ ${#tools[@]} = 1 ]; then say_ready "kubelet $version is"; else say_ready "kubelet and kubectl $version are"; fi

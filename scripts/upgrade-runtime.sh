@@ -58,7 +58,7 @@ install_runtime() { # PACKAGE OPTION...
   for name in containerd runc; do
     if [ "$1" = containerd.io ] && installed $name; then replaced+=("$name-"); fi
   done
-  try_install "$1" "${replaced[@]}" "${@:2}"
+  try_install --ignore-hold "$1" "${replaced[@]}" "${@:2}"
 }
 
 # Leaves what apt would do in `apt_said`, and succeeds if that installs a version that suffices.
@@ -166,25 +166,6 @@ leads_back() {
     { [ -f $saved/unfinished ] || ! suffices "$(installed_version)"; }
 }
 
-# Its repository may no longer have it, so it is packed from what is installed. dpkg would take an edited file in it for
-# the original, and replace it the next time.
-save_package() { # PACKAGE
-  local root=$saved/root name
-  install -d -m 755 "$root" "$root/DEBIAN"
-  dpkg-query --listfiles "$1" | grep -vxFf <(cut -c 3- $saved/edited) | while read -r name; do
-    if [[ -L $name || -f $name ]] && [[ ! -d $name ]]; then echo ".$name"; fi
-  done | tar -C / -c --files-from - | tar -C "$root" -xp
-  for name in $(dpkg-query --control-list "$1" | grep -xE '(pre|post)(inst|rm)'); do
-    install -m 755 <(dpkg-query --control-show "$1" "$name") "$root/DEBIAN/$name"
-  done
-  for name in $(dpkg-query -W -f '${Conffiles}\n' "$1" | cut -d ' ' -f 2); do
-    if [ -f "$root$name" ]; then echo "$name" >>"$root/DEBIAN/conffiles"; fi
-  done
-  dpkg-query --status "$1" | awk '/^[^ ]/ { skip = /^(Status|Conffiles|Config-Version):/ } !skip' >"$root/DEBIAN/control"
-  dpkg-deb -Znone --build "$root" "$saved/$1.deb" >/dev/null
-  rm -r --one-file-system "$root"
-}
-
 # Prints HOST<tab>LINE for the hosts.toml files that stand for the mirrors and TLS settings of a containerd 1.
 registry_lines() {
   containerd config dump 2>/dev/null | awk '
@@ -237,7 +218,7 @@ prepare() {
   protect_edited_files
   mapfile -t replaced < <(sed -nE 's/^(Remv|Inst) (containerd[.io]*|runc|cri-o[a-z-]*) \[.*/\2/p' <<<"$apt_said")
   for name in "${replaced[@]}"; do
-    save_package "$name"
+    save_package "$name" $saved
   done
   apt-mark showhold | grep -xE 'containerd[.io]*|runc|cri-o' >$saved/held || true
   if [ "$runtime" = containerd ]; then
@@ -284,14 +265,12 @@ starts() {
 }
 
 revert() {
-  local bundle_options=("${bundle_options[@]:1}") # apt would prefer a bundle's file of the same version, which was not sent
   compgen -G "$saved/*.deb" >/dev/null || fail "there is no upgrade of $runtime to revert" "install the package yourself" 3
   if [ "$runtime" = cri-o ]; then touch $saved/unfinished && change systemctl stop crio.service; fi
-  dpkg --configure -a || true
-  updated=1
+  configure_pending_packages
   if [ "$runtime" = containerd ] && installed containerd.io; then apt-mark unhold containerd.io; fi
   # a package's own start of the service may fail until the configuration is back
-  try_install "$saved"/*.deb || warn "apt-get reported:"$'\n'"$(last_lines "$apt_said")"
+  install_files "$saved"/*.deb || warn "apt-get reported:"$'\n'"$(last_lines "$apt_said")"
   rm -f $config.dpkg-dist
   [ ! -f $saved/added ] || xargs rm -f <$saved/added
   if [ -f $saved/config.before ]; then
@@ -309,7 +288,7 @@ revert() {
 upgrade() {
   local problem=''
   if [ "$runtime" = cri-o ]; then change systemctl stop crio.service; else wanted=$(cat $saved/unfinished); fi
-  dpkg --configure -a || true
+  configure_pending_packages
   install_runtime "$wanted" || problem=$(last_lines "$apt_said")
   if [ -z "$problem" ]; then
     if [ "$runtime" = cri-o ]; then follow_moved_programs; else configure_containerd; fi
@@ -319,7 +298,7 @@ upgrade() {
     revert
     fail "$runtime $version does not start, so the previous one runs again:"$'\n'"$problem" "journalctl -u $program"
   fi
-  [ ! -s $saved/held ] || apt-mark hold "${wanted%=*}"
+  [ ! -s $saved/held ] || hold_runtime
   [ "$runtime" = containerd ] || move_crio_source
   rm $saved/unfinished
 }

@@ -109,7 +109,7 @@ GATE = (
     *("architecture", "lab", "lint", "cli", "fleet-gate", "unit", "faults", "tidy"),
     *("HighAvailability", "EveryKey", "ByHand", "SixthReleaseData", "Inherited", "Laws", "Journey", "Harmless"),
     *("BareAndOffline", "SixthReleaseSite", "LawsFromAFile", "WithExternalEtcd", "OneMachine"),
-    *("SecondYear", "Team", "OfflineCrio", "AlertRules"),
+    *("SecondYear", "Team", "PatchDay", "OfflineCrio", "AlertRules"),
 )
 _ON_REQUEST = ("machine", "hosts", "conformance", "network-policies", *live_classes.ON_REQUEST)
 

@@ -30,6 +30,7 @@
 #include "status/nodes.h"
 #include "status/pending_pods.h"
 #include "status/pod_network.h"
+#include "workloads/redundancy.h"
 
 namespace kcluster {
 namespace {
@@ -313,6 +314,10 @@ class ClusterCheck {
               last_warning(pod->second, api_).value_or(seen_.nodes[i].pod_error);
   }
 
+  bool is_dns_drained() const {
+    return access_.is_during_drain && std::ranges::none_of(dns_pods(api_), &PodSummary::ready);
+  }
+
   void plan_probes() {
     std::vector<CheckedNode*> started;
     for (std::size_t i = 0; auto& node : seen_.nodes) {
@@ -328,6 +333,7 @@ class ClusterCheck {
       node.tried.pod = objects_.pod_name(Role::client, index);
       started.push_back(&node);
     }
+    const bool has_dns = !seen_.dns_service.empty() && !is_dns_drained();
     const auto share = started.size() / std::max<std::size_t>(access_.probing.size(), 1);
     const auto count = std::min(started.size(), std::max(share, kPeersOfEach) + 1);
     for (std::size_t i = 0; i < started.size(); ++i) {
@@ -340,7 +346,7 @@ class ClusterCheck {
       }
       if (!service_.empty()) probes.push_back({Kind::service, service_});
       probes.push_back({Kind::api, api_service_});
-      if (!seen_.dns_service.empty()) probes.push_back({Kind::dns, seen_.dns_service});
+      if (has_dns) probes.push_back({Kind::dns, seen_.dns_service});
     }
   }
 
@@ -401,6 +407,7 @@ class ClusterCheck {
   }
 
   std::vector<Finding> extension_faults() {
+    if (access_.is_during_drain) return {};
     auto faults = unavailable_apis(api_, clock_.now());
     auto webhooks = failing_webhooks(api_, *quick_);
     for (auto webhook : at_urls_) {

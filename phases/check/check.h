@@ -24,6 +24,8 @@ struct CheckAccess {
   std::set<std::string> only = {};  ///< the nodes to check; empty: all
   /// served_certificate_findings(), on a node (status/findings/served_certificates.h).
   std::function<HealthFindings()> certificates = [] { return HealthFindings(); };
+  /// Workloads may have no node meanwhile, so webhooks and a DNS without pods are left out.
+  bool is_during_drain = false;
 };
 
 /// A new name for the objects of one run (phases/check/objects.h).

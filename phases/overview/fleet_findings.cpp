@@ -24,8 +24,8 @@ std::string text_for_file(const HealthFinding& finding, const MachinesFile& file
 Remedy trusted_remedy(Remedy remedy, const MachineSpec& machine) {
   if (machine.control_plane) return remedy;
   if (!remedy.command.empty()) remedy.node = machine.name;
-  if (const auto& words = remedy.with_file;
-      words != "doctor" && words != "apply" && words != "certs recover")
+  if (const auto& words = remedy.with_file; words != "doctor" && words != "apply" &&
+                                            words != "certs recover" && words != "reboot --update")
     remedy.with_file.clear();
   return remedy;
 }

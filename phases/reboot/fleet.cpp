@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 
 #include "base/attempt.h"
 #include "base/error.h"
@@ -17,26 +16,15 @@
 #include "machines/executor/members.h"
 #include "machines/transport/remote.h"
 #include "node/cluster_objects.h"
+#include "phases/reboot/boot.h"
 #include "phases/reboot/obstacles.h"
 #include "phases/reboot/own_machine.h"
 #include "pki/digest.h"
-#include "workloads/replicas.h"
 
 namespace kcluster {
 namespace {
 
 constexpr const char* kProgress = "kcluster-reboot";
-
-std::string boot_id(Remote& remote) {
-  return std::string(trim(remote.read("/proc/sys/kernel/random/boot_id")));
-}
-
-/// Hooks and the user's command may have changed the machine since the plan was made.
-void refuse_new_obstacles(ActionRun& run) {
-  if (const auto found = reboot_obstacles(run.machine(), run.remote().facts().services, run.file);
-      !found.empty())
-    throw Error(found.front().what, found.front().remedy);
-}
 
 void run_users_command(const std::string& command, ActionRun& run) {
   // needrestart would restart the very service that runs the command.
@@ -44,56 +32,6 @@ void run_users_command(const std::string& command, ActionRun& run) {
     run.remote().step_of_program("run the command",
                                  {"env", "--chdir=/", "DEBIAN_FRONTEND=noninteractive",
                                   "NEEDRESTART_SUSPEND=1", "sh", "-c", command});
-}
-
-/// Returns the new boot ID.
-std::string reboot(ActionRun& run) {
-  const auto& name = run.action.machine;
-  auto* remote = &run.remote();
-  refuse_new_obstacles(run);
-  const auto before = boot_id(*remote);
-  if (run.machine().spec.control_plane) remote->prepare_reboot();
-  // The connection may end before the response.
-  const auto asked = attempt([&] { return remote->run_program({"systemctl", "reboot"}); });
-  if (asked && asked->exit == 1 && !asked->err.empty()) require_success(*asked);
-  std::string now;
-  const auto look = [&] {
-    if (remote == nullptr) remote = &run.members.fleet.reconnect(name);
-    return now = boot_id(*remote);
-  };
-  const auto missing = [&]() -> std::optional<std::string> {
-    const auto seen = attempt(look);
-    if (seen)
-      return now.empty() || now == before ? std::optional<std::string>("it has not shut down yet")
-                                          : std::nullopt;
-    remote = nullptr;
-    throw Silence(seen.why, "check its console; once it is back, run the same command again");
-  };
-  run.members.here.clock.await(name + " to boot", run.maintenance.timeout(), missing);
-  return now;
-}
-
-/// By their IDs: the node's pods that the API shows as ready, with their running containers.
-std::map<std::string, std::string> ready_containers(ActionRun& run) {
-  const auto& name = run.action.machine;
-  std::map<std::string, std::string> pods;
-  for (const auto& pod : pods_on(name, run.members.api(name)))
-    for (const auto& container : list_in(pod, "/status/containerStatuses"))
-      if (PodSummary(pod).ready && value_in(container, "/state").contains("running"))
-        pods[string_in(container, "/containerID")] = PodSummary(pod).title();
-  return pods;
-}
-
-/// A machine may be back before Kubernetes has missed it. Its Node and its pods are then still
-/// shown as they were before, until the kubelet has reported each of them.
-NotYet stale_report(const Json& node, ActionRun& run) {
-  if (value_in(node, "/status/nodeInfo/bootID") != run.output.at("bootID"))
-    return "its kubelet has not reported since the boot";
-  if (run.before.empty()) return std::nullopt;
-  for (const auto& [container, pod] : ready_containers(run))
-    if (run.before.contains(container))
-      return "its kubelet has not reported the pod " + pod + " since the boot";
-  return std::nullopt;
 }
 
 std::string request_of(const RebootOptions& options) {
@@ -111,7 +49,8 @@ Members::Names rebooted_before(const std::string& request, Members& members) {
   return done;
 }
 
-/// A reboot leaves no state but a node that works again, and with --if-needed no need for another.
+}  // namespace
+
 std::vector<DueStep> due_reboots(const RebootOptions& options,
                                  const std::set<std::string>& left_out, Members& now) {
   now.read_nodes();
@@ -133,22 +72,17 @@ std::vector<DueStep> due_reboots(const RebootOptions& options,
                            "newer kernel in /boot; check which kernel its boot loader starts"
                          : ""});
   }
-  if (!rebooted_before(request_of(options), now).empty())
+  if (!options.updates && !rebooted_before(request_of(options), now).empty())
     due.push_back({now.survey.leader, std::string("delete the ConfigMap ") + kProgress,
                    "the next reboot would skip the machines that it lists"});
   return due;
 }
 
-}  // namespace
-
 void RebootMachine::run(ActionRun& run) const {
   const auto& name = run.action.machine;
   run_users_command(command, run);
-  const bool reboots = !if_needed || run.remote().facts().needs_reboot;
-  if (reboots) run.before = ready_containers(run);
-  run.output = {{"rebooted", reboots}, {"bootID", reboots ? reboot(run) : boot_id(run.remote())}};
-  // Only then may a later run take this machine for done.
-  run.maintenance.await_node(name, [&](const Json& node) { return stale_report(node, run); });
+  bring_up(!if_needed || run.remote().facts().needs_reboot, run);
+  // Only now may a later run take this machine for done.
   run.members.api(name).change(system_config_map(kProgress), [&](Json& progress) {
     progress["data"]["done"] = string_in(progress, "/data/done") + " " + name;
   });
@@ -206,16 +140,23 @@ void reboot_machines(RebootOptions options, Executor& executor, Members& members
                            std::bind_front(due_reboots, options, members.left_out)};
   executor.run({.plan = plan, .closing = closing, .checkpoint = checkpoint}, members);
   if (!has_ended) return;
-  const auto count_of = [&](const char* key) {
-    return std::ranges::count_if(members.survey.performed, [&](const PerformedAction& each) {
-      return value_in(each.output, key) == true;
-    });
-  };
+  report_reboots("", options.own_machine, members);
+}
+
+std::size_t count_performed(const Survey& survey, const char* key) {
+  return static_cast<std::size_t>(std::ranges::count_if(
+      survey.performed,
+      [&](const PerformedAction& each) { return value_in(each.output, key) == true; }));
+}
+
+void report_reboots(const std::string& before, const std::string& own_machine, Members& members) {
   auto& words = std::ranges::find(members.here.report.results, "performed", &Result::name)->words;
-  words = fmt::format("rebooted {} of {} machines\n", count_of("/rebooted"),
-                      members.file.machines.size());
-  if (count_of("/rebootFollows") == 0) return;
-  reboot_in_a_moment(options.own_machine, members);
+  words = fmt::format("{}rebooted {} of {} machines\n", before,
+                      count_performed(members.survey, "/rebooted"), members.file.machines.size());
+  if (count_performed(members.survey, "/rebootFollows") == 0) return;
+  auto& remote = members.fleet.at(own_machine);
+  if (members.survey.machine(own_machine).spec.control_plane) remote.prepare_reboot();
+  shut_down_in_a_moment("reboot", remote);
   words += "this machine reboots in a moment, and uncordons itself once it is ready\n";
 }
 

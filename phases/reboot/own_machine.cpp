@@ -33,13 +33,6 @@ std::string own_machine(Members& members) {
   return {};
 }
 
-void reboot_in_a_moment(const std::string& name, Members& members) {
-  auto& remote = members.fleet.at(name);
-  if (members.survey.machine(name).spec.control_plane) remote.prepare_reboot();
-  require_success(remote.run_program(
-      {"systemd-run", "--on-active=3s", "--timer-property=AccuracySec=1s", "systemctl", "reboot"}));
-}
-
 void install_uncordon_unit(Ports& ports) {
   ports.files.write(uncordon_unit_path(),
                     uncordon_service({ports.system.facts().program, "recover", "--uncordon"}),

@@ -9,9 +9,6 @@ namespace kcluster {
 /// The machine of the file on which this program runs; "": none.
 std::string own_machine(Members& members);
 
-/// Hands over what a control plane leads, and has systemd reboot it in a moment.
-void reboot_in_a_moment(const std::string& name, Members& members);
-
 /// Installs the unit that runs uncordon_after_boot() at the next boot.
 void install_uncordon_unit(Ports& ports);
 

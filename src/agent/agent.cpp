@@ -6,6 +6,7 @@
 #include <map>
 
 #include "agent/facts.h"
+#include "agent/pods.h"
 #include "base/attempt.h"
 #include "base/parallel.h"
 #include "base/text.h"
@@ -188,6 +189,12 @@ class NodeAgent : public Agent {
       });
     return images;
   }
+
+  agent::PullResult pull_image(const agent::PullRequest& request) {
+    return pull_for_pod(request, ports_);
+  }
+
+  void stop_pods(const agent::StopPodsRequest& request) { stop_kubelet_and_pods(request, ports_); }
 
   agent::RunningContainers running_containers(const Nothing&) {
     agent::RunningContainers found;
@@ -598,6 +605,8 @@ const NodeAgent::Routes NodeAgent::kRoutes = {
     route(agent::preview_files, &NodeAgent::preview_files),
     route(agent::write_files, &NodeAgent::write_files),
     route(agent::missing_images, &NodeAgent::missing_images),
+    route(agent::pull_image, &NodeAgent::pull_image),
+    route(agent::stop_pods, &NodeAgent::stop_pods),
     route(agent::running_containers, &NodeAgent::running_containers),
     route(agent::kubelet_start, &NodeAgent::kubelet_start),
     route(agent::has_kube_proxy_rules, &NodeAgent::has_kube_proxy_rules),

@@ -17,6 +17,7 @@
 #include "kube/pod_command.h"
 #include "kubernetes/control_plane.h"
 #include "kubernetes/image_name.h"
+#include "kubernetes/package_sources.h"
 #include "kubernetes/paths.h"
 #include "kubernetes/ports.h"
 #include "kubernetes/systems.h"
@@ -154,8 +155,23 @@ void observe_program(const std::string& own, const Files& files, const System& s
     facts.packaged_program = std::exchange(facts.program, kUnpackaged);
 }
 
+void observe_sources(const Files& files, MachineFacts& facts) {
+  const auto system = find_system(facts.system);
+  if (!system) return;
+  for (const auto& name : files.list(kAptSources).value_or(std::vector<std::string>())) {
+    if (!name.ends_with(".list") && !name.ends_with(".sources")) continue;
+    auto path = Path(kAptSources) / name;
+    const auto text = files.read(path).value_or("");
+    const bool was_upgraded = files.look(Path(path).replace_extension(".list.distUpgrade")) ||
+                              files.look(path.string() + ".distUpgrade");
+    if (auto due = source_after_release_upgrade(text, system->codename, was_upgraded); due != text)
+      facts.due_sources[path] = std::move(due);
+  }
+}
+
 void observe_system(const Files& files, MachineFacts& facts) {
   facts.system = system_name(files.read("/etc/os-release").value_or(""), architecture);
+  attempt([&] { observe_sources(files, facts); });
   facts.keepalived = files.look(kKeepalived).has_value();
   facts.haproxy = files.look(api_balancer::haproxy).has_value();
   facts.skopeo = has_skopeo(files);

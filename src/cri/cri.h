@@ -5,6 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "base/registry_login.h"
+
 namespace kcluster {
 
 /// A container as the runtime sees it (CRI runtime.v1).
@@ -53,6 +55,8 @@ class Cri {
   virtual std::string image_root() const = 0;             ///< file system path of the image store, "" unknown
 
   virtual void pull(const std::string& image) = 0;
+  /// Only a real runtime has a use for the login.
+  virtual void pull_as(const std::string& image, const RegistryLogin&) { pull(image); }
   virtual void stop(const std::string& container_id, unsigned grace_seconds) = 0;
   virtual void remove_pod(const std::string& pod_id) = 0; ///< stops it first
 };

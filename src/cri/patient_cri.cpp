@@ -28,6 +28,7 @@ class PatientCri : public Cri, public RuntimeFacts {
     return image_size_of(*runtime_, image);
   }
   void pull(const std::string& image) override { runtime_->pull(image); }
+  void pull_as(const std::string& image, const RegistryLogin& login) override { runtime_->pull_as(image, login); }
   void stop(const std::string& id, unsigned grace) override { runtime_->stop(id, grace); }
 
   void remove_pod(const std::string& id) override {

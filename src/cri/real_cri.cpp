@@ -189,8 +189,14 @@ class GrpcCri : public Cri, public RuntimeFacts {
     return answer.image().size();
   }
 
-  void pull(const std::string& image) override {
+  void pull(const std::string& image) override { pull_as(image, {}); }
+
+  void pull_as(const std::string& image, const RegistryLogin& login) override {
     v1::PullImageRequest asked;
+    if (!login.user.empty()) {
+      asked.mutable_auth()->set_username(login.user);
+      asked.mutable_auth()->set_password(login.password);
+    }
     asked.mutable_image()->set_image(image);
     v1::PullImageResponse answer;
     try {

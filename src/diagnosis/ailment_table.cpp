@@ -32,6 +32,7 @@ const AilmentRow kAilments[] = {
      nullptr,
      {"container-create", "etcd-data", "kubelet-down", "etcd-down", "api-down", "pressure"}},
     findings("disk-filling", "a disk is filling up", kRisk),
+    findings("security-update", "a held package has a security update waiting", kRisk),
     {"clock",
      "the clock is wrong",
      prove_clock,

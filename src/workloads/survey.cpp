@@ -31,27 +31,6 @@ std::vector<ServedWebhook> served_webhooks(const Client& api) {
   return found;
 }
 
-std::map<std::string, Json> volume_terms(const Client& api) {
-  std::map<std::string, Json> terms;
-  api.for_each("/api/v1/persistentvolumes", [&](const Json& volume) {
-    if (const auto& own = list_in(volume, "/spec/nodeAffinity/required/nodeSelectorTerms");
-        !own.empty())
-      terms[string_in(volume, "/spec/claimRef/namespace") + "/" +
-            string_in(volume, "/spec/claimRef/name")] = own;
-  });
-  return terms;
-}
-
-/// A pod that is terminating has the period that its deletion gave it.
-Seconds grace_period(const Json& pod) {
-  constexpr Seconds kLongest = std::chrono::years(1);  // the API accepts any number
-  for (const auto* pointer :
-       {"/metadata/deletionGracePeriodSeconds", "/spec/terminationGracePeriodSeconds"})
-    if (const auto& seconds = value_in(pod, pointer); seconds.is_number_integer())
-      return std::min(Seconds(seconds.get<Seconds::rep>()), kLongest);
-  return {};
-}
-
 /// The pod as its controller would create it again.
 Json replacement_of(const Json& pod) {
   Json copy{{"apiVersion", "v1"}, {"kind", "Pod"}, {"spec", value_in(pod, "/spec")}};
@@ -133,6 +112,26 @@ std::vector<Finding> missing_images(const std::vector<Json>& pods, const Placeme
 }
 
 }  // namespace
+
+Seconds grace_period(const Json& pod) {
+  constexpr Seconds kLongest = std::chrono::years(1);  // the API accepts any number
+  for (const auto* pointer :
+       {"/metadata/deletionGracePeriodSeconds", "/spec/terminationGracePeriodSeconds"})
+    if (const auto& seconds = value_in(pod, pointer); seconds.is_number_integer())
+      return std::min(Seconds(seconds.get<Seconds::rep>()), kLongest);
+  return {};
+}
+
+std::map<std::string, Json> volume_terms(const Client& api) {
+  std::map<std::string, Json> terms;
+  api.for_each("/api/v1/persistentvolumes", [&](const Json& volume) {
+    if (const auto& own = list_in(volume, "/spec/nodeAffinity/required/nodeSelectorTerms");
+        !own.empty())
+      terms[string_in(volume, "/spec/claimRef/namespace") + "/" +
+            string_in(volume, "/spec/claimRef/name")] = own;
+  });
+  return terms;
+}
 
 std::vector<Finding> survey_impact(const std::vector<PlannedDrain>& drains, Client& api,
                                    const ImageSupply* supply) {

@@ -17,6 +17,12 @@ struct ImageSupply {
   std::function<std::string(const Images& images)> remedy;
 };
 
+/// A pod that is terminating has the period that its deletion gave it.
+Seconds grace_period(const Json& pod);
+
+/// As in Placement.
+std::map<std::string, Json> volume_terms(const Client& api);
+
 /// forecast_impact() for the live cluster, with an error for each evicted workload whose new pods
 /// the API server would refuse, or could lack an image. It only reads, and sends dry runs.
 std::vector<Finding> survey_impact(const std::vector<PlannedDrain>& drains, Client& api,

@@ -20,6 +20,7 @@
 #include "phases/reset/plan/fleet.h"
 #include "phases/restore/plan/fleet.h"
 #include "phases/setup/plan/fleet.h"
+#include "phases/setup/plan/sources.h"
 #include "phases/upgrade/plan/fleet.h"
 #include "phases/volumes/plan/fleet.h"
 #include "plan/machines/differences.h"
@@ -110,6 +111,7 @@ FleetPlan plan_apply(const MachinesFile& file, const Survey& survey, const Apply
   auto plan = plan_with_drains(choices.drain);
   plan.unmanaged = unmanaged_nodes(file, survey);
   if (survey.exists) add_access_changes(survey, plan);  // a revocation waits for nothing
+  add_source_repairs(file, survey, plan);
   // An upgrade through several minor versions only begins if nothing is missing for any of them.
   plan.add_for_each(
       {.essential = upgrade.spans_several_minors()}, survey,

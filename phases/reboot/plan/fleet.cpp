@@ -12,13 +12,23 @@ std::string summary_of(const RebootOptions& options) {
          (options.if_needed ? "reboot if needed" : "reboot");
 }
 
-const char* question_for(const Survey& survey) {
+}  // namespace
+
+const char* reboot_question(const Survey& survey) {
   return survey.control_planes().size() > 2
              ? "Go ahead?"
              : "The API is down while a control plane reboots.\nGo ahead?";
 }
 
-}  // namespace
+MachineAction own_reboot(const std::string& machine, const std::string& summary,
+                         const PrepareOwnReboot& work) {
+  return {.machine = machine,
+          .summary = summary + "; it runs this command, so it comes last",
+          .work = work,
+          .drains = true,
+          .stops_machine = true,
+          .stays_drained = true};
+}
 
 FleetPlan plan_reboot(const Survey& survey, const RebootOptions& options,
                       const std::vector<std::string>& done, const std::set<std::string>& left_out) {
@@ -38,12 +48,7 @@ FleetPlan plan_reboot(const Survey& survey, const RebootOptions& options,
     else if (idle && !is_in_maintenance(survey, name))
       plan.remarks.emplace_back(name, "nothing: it needs no reboot");
     else if (name == options.own_machine)
-      own.lanes = {{{.machine = name,
-                     .summary = summary + "; it runs this command, so it comes last",
-                     .work = PrepareOwnReboot{options.if_needed, options.run},
-                     .drains = true,
-                     .stops_machine = true,
-                     .stays_drained = true}}};
+      own.lanes = {{own_reboot(name, summary, {options.if_needed, options.run})}};
     else
       reboots.lanes.push_back({{.machine = name,
                                 .summary = summary,
@@ -58,7 +63,7 @@ FleetPlan plan_reboot(const Survey& survey, const RebootOptions& options,
   plan.add(own);
   plan.add({.checkpoint = kRebootEnds});
   plan.summary.clear();  // only the run can tell how many have rebooted
-  plan.question = question_for(survey);
+  plan.question = reboot_question(survey);
   return plan;
 }
 

@@ -13,6 +13,7 @@ struct RebootOptions {
   bool if_needed = false;
   std::string run;               ///< a shell command for each drained machine, before its reboot
   std::string own_machine = {};  ///< that runs this command; "": none of the file's does
+  bool updates = false, switches_off = false;
 };
 
 inline constexpr const char *kRebootBegins = "begin", *kRebootEnds = "end";  ///< checkpoints
@@ -33,6 +34,10 @@ struct PrepareOwnReboot {
   void run(ActionRun& run) const;
   NotYet missing(ActionRun& run) const;
 };
+
+MachineAction own_reboot(const std::string& machine, const std::string& summary,
+                         const PrepareOwnReboot& work);
+const char* reboot_question(const Survey& survey);
 
 /// The survey has the Nodes. An interrupted run has `done` those machines.
 FleetPlan plan_reboot(const Survey& survey, const RebootOptions& options,

@@ -26,6 +26,8 @@
 #include "phases/etcd/fleet.h"
 #include "phases/overview/fleet_findings.h"
 #include "phases/reboot/fleet.h"
+#include "phases/reboot/power_off.h"
+#include "phases/reboot/update.h"
 #include "phases/recovery/rehearsal.h"
 #include "phases/recovery/restore.h"
 #include "phases/restore/leftovers.h"
@@ -230,8 +232,17 @@ void add_reboot(CLI::App& command, Session& session) {
       "--if-needed", options->if_needed,
       "reboot only machines that have a newer kernel installed, or /run/reboot-required");
   command.add_option("--run", options->run,
-                     "shell command for each drained machine before its reboot, such as \"apt-get "
-                     "-y --with-new-pkgs upgrade\"");
+                     "shell command for each drained machine before its reboot");
+  command
+      .add_flag("--update", options->updates,
+                "install the system's updates; a machine that then fails its check gets its old "
+                "packages back")
+      ->excludes("--if-needed", "--run");
+  command
+      .add_flag("--off", options->switches_off,
+                "for a power cut: take a backup, stop all pods without evicting them, and switch "
+                "the machines off")
+      ->excludes("--if-needed", "--run", "--update");
   add_drain_choices(command, options->drain);
   add_selection(command, *machines, "machines");
   command.get_option("--yes")->description("do not prompt");
@@ -241,6 +252,8 @@ void add_reboot(CLI::App& command, Session& session) {
     run_upkeep(session.globals, *machines, {.yes = machines->yes},
                [&](Executor& executor, Members& members) {
                  warn_of_findings(members.file, members.fleet);
+                 if (options->updates) return update_machines(*options, executor, members);
+                 if (options->switches_off) return switch_off_machines(*options, executor, members);
                  reboot_machines(*options, executor, members);
                });
   });

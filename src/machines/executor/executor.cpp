@@ -6,7 +6,9 @@
 #include <span>
 
 #include "base/attempt.h"
+#include "base/json_in.h"
 #include "host/await.h"
+#include "kubernetes/maintenance.h"
 #include "machines/access/user_kubeconfig.h"
 #include "machines/executor/hooks.h"
 #include "machines/executor/queues.h"
@@ -147,6 +149,10 @@ void Executor::prepare(FleetPlan& plan, Members& members) {
                 "an earlier run has left it out of service, and it is not ready; once it "
                 "is, run: " +
                     file_.command("apply"));
+  for (const auto& [name, node] : members.survey.nodes)
+    if (value_in(node, "/metadata/annotations").contains(kUncheckedUpdate) && !plan.checks_updates)
+      fleet_.warn(name, "it stays cordoned until its interrupted update is checked: " +
+                            file_.command("reboot --update"));
   add_hooks(file_, members.survey, choices_.skip_hooks, plan);
   if (!members.survey.performed.empty() || (!runner_.dry_run() && plan.question.empty())) return;
   refuse_what_would_fail(plan, members);

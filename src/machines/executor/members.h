@@ -56,6 +56,7 @@ class Members {
   Survey survey;
   std::set<std::string> left_out;  ///< by the user; a control plane among them is still connected
   std::mutex recording;  ///< lanes take turns at the machines' records, which are one object
+  std::mutex checking;   ///< and at `check`, of which the leader serves one at a time
 
  private:
   std::mutex inviting_;

@@ -9,6 +9,7 @@
 #include "kubernetes/readiness.h"
 #include "machines/executor/action_run.h"
 #include "machines/executor/hooks.h"
+#include "machines/executor/image_puller.h"
 #include "machines/executor/queues.h"
 #include "machines/plan/maintenance.h"
 #include "node/drain.h"
@@ -30,6 +31,7 @@ class StageRunner {
         survey_(members.survey),
         fleet_(members.fleet),
         maintenance_(plan, members),
+        puller_(plan.force, members),
         has_drains_(std::ranges::any_of(plan.actions(), &MachineAction::drains)) {}
 
   RunOutcome run() {
@@ -62,7 +64,7 @@ class StageRunner {
       queues_.await(survey_.leader);
     if (stopped_) return;
     if (!stage.checkpoint.empty()) callbacks_.checkpoint(stage.checkpoint);
-    if (!await_kube_proxies(stage)) {
+    if (!prepare_drains(stage)) {
       stopped_ = true;
       return;
     }
@@ -79,12 +81,15 @@ class StageRunner {
     stopped_ = stopped_ || stage_failed_;
   }
 
-  /// A node whose kube-proxy has no rules would go on sending requests to evicted pods.
-  bool await_kube_proxies(const FleetStage& stage) {
+  bool prepare_drains(const FleetStage& stage) {
     Names drained;
     for (const auto& action : FleetPlan{{stage}}.actions())
       if (evicts_pods(action, survey_)) drained.push_back(action.machine);
-    if (drained.empty()) return true;
+    return drained.empty() || (puller_.prepare(drained) && await_kube_proxies(drained));
+  }
+
+  /// A node whose kube-proxy has no rules would go on sending requests to evicted pods.
+  bool await_kube_proxies(const Names& drained) {
     return std::ranges::all_of(maintenance_.idle_kube_proxies(drained), [this](const auto& name) {
       return fleet_.perform(name, "wait until its kube-proxy works",
                             [&] { maintenance_.await_kube_proxy(name); });
@@ -257,6 +262,7 @@ class StageRunner {
   Survey& survey_;
   Fleet& fleet_;
   Maintenance maintenance_;
+  ImagePuller puller_;
   bool has_drains_;
   std::mutex recording_;
   std::atomic<bool> stopped_ = false, stage_failed_ = false;

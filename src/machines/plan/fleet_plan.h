@@ -55,6 +55,7 @@ struct FleetPlan {
   Duration workload_timeout = DrainPlan().workload_limit;
   std::vector<std::string> unmanaged = {};  ///< workers that are left to their owner by a label
   std::vector<Finding> impact = {};         ///< who will notice the drains; the executor adds it
+  bool checks_updates = false;              ///< also those that an interrupted run has installed
 
   std::vector<MachineAction> actions() const;
   DrainPlan drain_of(const std::string& node) const;

@@ -5,12 +5,19 @@
 #include <string>
 #include <vector>
 
+#include "base/registry_login.h"
 #include "machines/transport/operation.h"
 #include "machines/transport/protocol.h"
 #include "plan/machines/file_sets.h"
 #include "workflow/history.h"
 
 /// The operations that the executor and several features use. Remote explains most of them.
+namespace kcluster {
+
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(RegistryLogin, user, password)
+
+}  // namespace kcluster
+
 namespace kcluster::agent {
 
 using Words = std::vector<std::string>;
@@ -129,6 +136,26 @@ struct MetricsRequest {
 };
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MetricsRequest, url)
 
+struct PullRequest {
+  std::string image;
+  std::vector<RegistryLogin> logins;  ///< they are tried in turn; none: it is pulled anonymously
+};
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(PullRequest, image, logins)
+
+struct PullResult {
+  std::string error;                ///< the runtime's; "": the machine has the image now
+  bool kubelet_has_logins = false;  ///< of its own, which were not tried
+};
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(PullResult, error, kubelet_has_logins)
+
+struct StopPodsRequest {
+  std::map<std::string, unsigned> grace_periods;  ///< in seconds, by the pod's UID
+};
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StopPodsRequest, grace_periods)
+
+inline constexpr Operation<PullRequest, PullResult> pull_image{"pull-image"};
+/// Stops the kubelet, and then those pods. The API server learns nothing of it.
+inline constexpr Operation<StopPodsRequest, void> stop_pods{"stop-pods"};
 /// The images that no runtime of the machine has, under any spelling of their names.
 inline constexpr Operation<ImagesRequest, Words> missing_images{"missing-images"};
 /// By ID: "NAMESPACE/POD/CONTAINER".

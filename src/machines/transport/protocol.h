@@ -69,14 +69,17 @@ NLOHMANN_JSON_SERIALIZE_ENUM(Unfinished, {{Unfinished::none, ""},
                                           {Unfinished::upgrade_node, "upgrade node"},
                                           {Unfinished::drain, "drain"}})
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(BackupTimerState, service, timer, checksums)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(
-    MachineFacts, addresses, program, same_program, kubelet, cri_sockets, keepalived, node, cas,
-    server, control_plane, unfinished, backup_timer, networks, cni_file, advertise_address, images,
-    bridge_timer, initial_control_planes, etcd_member, restore, restore_finished, recovery,
-    kubelet_socket, file_sets, kubelet_config, other_kubeconfig, has_open_runtime_upgrade,
-    etcd_image, owes_backup, newer_kcluster, packaged_program, needs_reboot, changing_cas,
-    init_has_graceful_shutdown, upgrade_target, haproxy, balanced_servers, services, system, skopeo,
-    lacks_libcurl, timers, has_bridge_parts, lacks_x86_64_v2, init_encrypts_secrets, monitor)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MachineFacts, addresses, program, same_program, kubelet,
+                                   cri_sockets, keepalived, node, cas, server, control_plane,
+                                   unfinished, backup_timer, networks, cni_file, advertise_address,
+                                   images, bridge_timer, initial_control_planes, etcd_member,
+                                   restore, restore_finished, recovery, kubelet_socket, file_sets,
+                                   kubelet_config, other_kubeconfig, has_open_runtime_upgrade,
+                                   etcd_image, owes_backup, newer_kcluster, packaged_program,
+                                   needs_reboot, changing_cas, init_has_graceful_shutdown,
+                                   upgrade_target, haproxy, balanced_servers, services, system,
+                                   skopeo, lacks_libcurl, timers, has_bridge_parts, lacks_x86_64_v2,
+                                   init_encrypts_secrets, monitor, due_sources)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(FileSetPreview, paths, restarts, removed, notes, diffs, warnings,
                                    settings, due)
 

@@ -86,6 +86,8 @@ struct MachineFacts {
   bool lacks_x86_64_v2 = false;
   bool init_encrypts_secrets = false;  ///< in the journal of its unfinished init
   std::string monitor = {};            ///< the digest of its monitor's settings; "": it has none
+  /// By path: what its files of apt's sources should say (kubernetes/package_sources.h).
+  std::map<std::string, std::string> due_sources = {};
 };
 
 /// What writing a FileSet would do.

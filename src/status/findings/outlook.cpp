@@ -7,6 +7,7 @@
 #include "kubernetes/services.h"
 #include "kubernetes/versions.h"
 #include "status/findings/disk_space.h"
+#include "status/findings/held_packages.h"
 #include "status/findings/node_certificates.h"
 #include "status/findings/requests.h"
 #include "status/findings/revoked_access.h"
@@ -46,7 +47,10 @@ Outlook::Outlook(const StatusQuery& query, const std::string& node,
     return look_at_objects(query, api_seen(), time);
   });
   node_ = std::async(std::launch::async, [&query, node] {
-    return kubeconfig_copy_findings(query.files, node, query.clock.now());
+    auto found = kubeconfig_copy_findings(query.files, node, query.clock.now());
+    if (!node.empty())
+      attempt([&] { append(held_package_findings(node, query.files, query.system), found); });
+    return found;
   });
 }
 
