@@ -24,12 +24,14 @@ from bench import (
     maintenance,
     node,
     offline,
+    patch_day,
     recovery,
     simulated,
     storage,
     tunnel,
     upgrade,
     upgrade_path,
+    wide,
 )
 from bench.measure import HEADER, Case, binary_line, compare
 from kclab import host, progress
@@ -84,6 +86,8 @@ ENDS = {
     "maintenance": maintenance.one_control_plane,
     "maintenance-ha": maintenance.three_control_planes,
     "patch": maintenance.without_drains,
+    "update": patch_day.good_update,
+    "wide": wide.every_command,
 }
 
 # Groups of components that cases need beyond nodes of two versions.
