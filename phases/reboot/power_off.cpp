@@ -6,6 +6,7 @@
 
 #include "base/attempt.h"
 #include "base/json_in.h"
+#include "kubernetes/paths.h"
 #include "phases/reboot/boot.h"
 #include "phases/reboot/fleet.h"
 #include "phases/reboot/obstacles.h"
@@ -30,12 +31,13 @@ agent::StopPodsRequest pods_to_stop(ActionRun& run) {
 }  // namespace
 
 void BackUpBeforePowerOff::run(ActionRun& run) const {
-  run.remote().make_directory(kPowerOffBackups);
-  run.step(node_command::take_backup(kPowerOffBackups, {"--keep=1"}, {}));
+  run.remote().make_directory(paths::own_backups);
+  run.before = run.remote().list(paths::own_backups);
+  run.step(node_command::take_backup(paths::own_backups, {}, {}));
 }
 
 NotYet BackUpBeforePowerOff::missing(ActionRun& run) const {
-  return unless(!run.remote().list(kPowerOffBackups).empty(), "it has no backup");
+  return unless(run.before != Json(run.remote().list(paths::own_backups)), "it has no new backup");
 }
 
 void SwitchOff::run(ActionRun& run) const {

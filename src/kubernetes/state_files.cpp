@@ -25,6 +25,7 @@ constexpr StateFile kFiles[] = {
     // Its backups are all that is left of the cluster's data.
     {"upgrade", "upgrade rollback", keeps},
     {"runtime-upgrade", "apply"},
+    {"update", "reboot --update"},
     {kChangeJournal, "reconfigure", removes, {upgrade, endpoint, encryption, renewal}},
     {kRestoreJournal,
      "etcd restore",

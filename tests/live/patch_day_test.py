@@ -262,6 +262,15 @@ class PatchDayFaults(OnPatchedCluster):
         self.assertIn(self.second.name, done.err)
         self.assertEqual(self.cordoned(), [])
 
+    def test_a_cluster_without_scheduled_backups_gets_one_before_a_power_cut(self):
+        self.second.up()
+        self.site.forget_neighbours()
+        sh(self.control, "kcluster etcd backup --remove-timer; rm -r /var/lib/kcluster/backups")
+        self.site.await_health()
+        self.site.run(*REBOOT, "--off").check()
+        wait("every machine to be off", 120, lambda: not any(node.leader() for node in self.site.nodes))
+        kcluster(self.control.up(), "etcd", "verify", "/var/lib/kcluster/backups").check()
+
 
 class NextRelease(unittest.TestCase):
     """Follows docs/maintenance.md from Debian 12 to 13."""

@@ -1,5 +1,6 @@
 #include "phases/reboot/plan/power_off.h"
 
+#include "kubernetes/paths.h"
 #include "machines/plan/maintenance.h"
 #include "phases/backup/plan/fleet.h"
 
@@ -11,7 +12,7 @@ FleetPlan plan_power_off(const Survey& survey, const RebootOptions& options,
   if (has_backup_timer(survey.machine(survey.leader)))
     plan.add(step_alone({survey.leader, "take a backup", TakeTimerBackup()}));
   else
-    plan.add(step_alone({survey.leader, std::string("save a backup in ") + kPowerOffBackups,
+    plan.add(step_alone({survey.leader, std::string("save a backup in ") + paths::own_backups,
                          BackUpBeforePowerOff()}));
   FleetStage workers{.essential = true}, control_planes{.essential = true};
   for (const auto& machine : survey.machines) {

@@ -4,9 +4,7 @@
 /// `kcluster reboot --off`.
 namespace kcluster {
 
-/// Gets the backup of a cluster without a timer for them. Only the last one is kept.
-inline constexpr const char* kPowerOffBackups = "/var/lib/kcluster/power-off";
-
+/// For a cluster without a timer for its backups.
 struct BackUpBeforePowerOff {
   void run(ActionRun& run) const;
   NotYet missing(ActionRun& run) const;

@@ -37,6 +37,9 @@ const ManagedFolder kBackups{
     paths::own_backups,
     {"kcluster-*.tar", "kcluster-*.tar.sealed", "kcluster-*.tar.age", kTemporary},
     ManagedFolder::Folder::goes};
+const ManagedFolder kSavedChanges{std::string(paths::own_backups) + "/kcluster-changes",
+                                  {"kcluster-*.changes", kTemporary},
+                                  ManagedFolder::Folder::goes};
 const ManagedFolder kNetwork{"/etc/cni/net.d", {"10-kcluster.conflist", ".10-kcluster*.kcluster"}};
 const ManagedFolder kAddresses{"/var/lib/cni/networks", {"kcluster"}};
 
@@ -117,7 +120,8 @@ CleanupPlan plan_cleanup(const ResetConfiguration& wanted, const SeenReset& seen
     plan.folders.push_back(std::move(folder));
   plan.folders.push_back({paths::kubelet, kKubeletNames});
   if (wanted.cleanup_tmp_dir) plan.folders.push_back(kTemporaryFolders);
-  if (removes_backups(seen, choices)) plan.folders.push_back(kBackups);
+  if (removes_backups(seen, choices))
+    plan.folders.insert(plan.folders.end(), {kSavedChanges, kBackups});
   for (const auto& folder : {kHardening, kNetwork, kAddresses,
                              state_folder(paths::upgrade, "upgrade"), state_folder(paths::state, "")})
     plan.folders.push_back(folder);
