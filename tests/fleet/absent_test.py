@@ -155,7 +155,7 @@ class Selection(FleetTest):
         self.fleet.run(*APPLY, "--only=w1", "--prune").check()
         kubelets = {name: node["status"]["nodeInfo"]["kubeletVersion"] for name, node in self.fleet.nodes().items()}
         self.assertEqual(kubelets, {"c1": NEW, "c2": NEW, "c3": NEW, "w1": NEW, "w2": OLD})
-        self.assertRegex(self.fleet.run("history").out.splitlines()[-1], "apply -f +succeeded")
+        self.assertRegex(self.fleet.history_rows()[-1], "apply -f +succeeded")
 
     def test_a_selection_that_cannot_be_meant_is_refused(self):
         self.assertIn("did you mean worker?", self.refused(*REBOOT, "--only=workers"))

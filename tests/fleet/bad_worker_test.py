@@ -234,7 +234,8 @@ class Marks(BadWorkerTest):
 
     def test_a_label_that_an_interrupted_run_has_set_leaves_with_its_line(self):
         self.fleet.spec("w1")["labels"] = {"disk": "ssd"}
-        self.assertTrue(self.fleet.run(*APPLY, fault=kill_driver(["c1", "api PUT configmaps", 1])).struck)
+        # The first such request records the file.
+        self.assertTrue(self.fleet.run(*APPLY, fault=kill_driver(["c1", "api PUT configmaps", 2])).struck)
         self.assertEqual(self.marks("w1"), ({"disk"}, []))
         del self.fleet.spec("w1")["labels"]
         self.fleet.run(*APPLY).check()

@@ -57,7 +57,7 @@ class TheEnd(FleetTest):
         self.assertIn("w1: set labels and taints: this became due during the run", run.error)
         self.assertIn("w2: set labels and taints: this was done, but is due again", run.error)
         self.assertNotIn("next:", run.out)
-        self.assertRegex(self.fleet.run("history").out.splitlines()[-1], "apply -f +failed")
+        self.assertRegex(self.fleet.history_rows()[-1], "apply -f +failed")
 
 
 class TheEndOfOtherCommands(FleetTest):

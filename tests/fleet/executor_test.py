@@ -159,7 +159,7 @@ class SeveralPeople(FleetTest):
         self.fleet.run("token", "create", on="c2", user="cy").check()
         self.fleet.fail_program("patch")
         self.fleet.run(*REBOOT, "--run=patch")
-        rows = self.fleet.run("history").check().out.splitlines()[1:]
+        rows = self.fleet.history_rows()
         expected = (
             "all .*apply -f +succeeded.* ana@laptop",
             "all .*certs renew -f +succeeded.* bo@laptop",

@@ -121,7 +121,7 @@ class OfOneControlPlane(Inherited):
         text = self.printed()[1] + "maxPods: 20\n"
         change = [{"key": "kubelet.maxPods", "from": None, "to": 20}]
         self.assertEqual(self.plan(text)["nodeSettings"], dict.fromkeys(self.fleet.names, change))
-        self.assertRegex(self.apply(text).check().out, "kubelet.maxPods +not set +20 +c1, w1, w2")
+        self.assertRegex(self.apply(text).check().out, "on c1, w1, w2:\n  kubelet.maxPods: not set -> 20")
         self.assertEqual([name for name in self.fleet.names if "maxPods: 20" not in self.fleet.read(name, KUBELET)], [])
 
     def test_one_that_only_a_later_worker_has_changes_nothing(self):
@@ -152,14 +152,14 @@ class OfOneControlPlane(Inherited):
         self.assertEqual(self.steps(text), [])
         self.assertEqual(self.other_than_upgrade(text), ["c1: apply the changed settings"])
         run = self.apply(text.replace(OLD, NEW)).check()
-        self.assertRegex(run.out, "SizeMemoryBackedVolumes +true +not set +none; it is only stored")
+        self.assertRegex(run.out, "only stored:\n.*SizeMemoryBackedVolumes: true -> not set")
         self.assertRegex(run.out, "apply the changed settings +-\n")
 
     def test_a_flag_that_was_added_by_hand_is_printed_and_stays_under_any_file(self):
         self.add_flag(["c1"], "--v=4")
         text = self.assert_printed("lacks scheduler.extraArgs.v", has='name: v\n +value: "4"')
         self.assertEqual(self.fleet.run(*APPLY).check().actions(), [])
-        self.assertRegex(self.apply(text.replace('"4"', '"2"')).check().out, "scheduler.extraArgs.v +4 +2 +c1")
+        self.assertRegex(self.apply(text.replace('"4"', '"2"')).check().out, "on c1:\n  scheduler.extraArgs.v: 4 -> 2")
         self.assertIn("--v=2", self.fleet.read("c1", SCHEDULER))
 
     def test_secrets_and_what_a_later_version_removes_stay_out_of_the_file(self):

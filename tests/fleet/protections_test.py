@@ -105,7 +105,7 @@ class WithTheDefaults(Protections):
 
     def test_each_is_switched_off_by_its_key_and_stays_off_without_it(self):
         self.fleet.file.update(backup={"enabled": False}, encryptSecrets=False)
-        self.fleet.run(*APPLY).check()
+        self.fleet.run(*APPLY, "--on-purpose").check()
         del self.fleet.file["backup"], self.fleet.file["encryptSecrets"]
         self.assertEqual((self.lacking(), self.counts(["c1"])), (["backups", "encryption"], [1]))
         self.assertEqual(self.plan(), [])

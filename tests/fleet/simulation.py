@@ -185,6 +185,10 @@ class Fleet:
     def nodes(self) -> dict[str, Any]:
         return {node["metadata"]["name"]: node for node in self.api("/api/v1/nodes")["items"]}
 
+    def history_rows(self):
+        """Without the header, and without the changes below each row."""
+        return [line for line in self.run("history").check().out.splitlines()[1:] if not line.startswith(" ")]
+
     def machines(self) -> dict[str, Any]:
         """Each one's locks, boots, history, static pods with their images, and the members that its etcd knows."""
         return self.request(do="state")["machines"]

@@ -40,8 +40,8 @@ class Access(FleetTest):
         self.add_carol()
         self.fleet.run("etcd", "backup", "/root/backup.tar", "--no-encrypt").check()
         self.fleet.run("kubeconfig", "revoke", "carol").check()
-        self.fleet.run("etcd", "restore", "/root/backup.tar", "--yes", "--skip-check").check()
-        self.assertEqual(self.holders(), ["ana"])
+        restored = self.fleet.run("etcd", "restore", "/root/backup.tar", "--yes", "--skip-check")
+        self.assertEqual((restored.exit, self.holders()), (0, ["ana"]), restored.error)
 
     def test_blank_machines_cannot_know_who_was_revoked_so_they_trust_nobody(self):
         self.add_carol()

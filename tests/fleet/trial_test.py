@@ -58,7 +58,7 @@ class Trial(Restarts):
         self.embed_expired_certificate("w1")
         run = self.fleet.run(*STATUS)
         self.assertEqual(run.exit, 5)
-        self.assertRegex(run.error, "w1: .*expired")
+        self.assertRegex(run.error, "on w1 has expired")
 
     def test_config_diff_shows_a_difference_once_with_its_nodes(self):
         for name in ("c2", "w1"):

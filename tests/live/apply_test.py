@@ -251,7 +251,7 @@ class Apply(Applying):
 
         self.site.settings = "apiServer: {extraArgs: [{name: audit-log-maxage, value: '30'}]}"
         before = self.state()
-        self.assertRegex(self.site.run(*APPLY, "--dry-run").check().out, "audit-log-maxage +not set +30")
+        self.assertRegex(self.site.run(*APPLY, "--dry-run").check().out, "audit-log-maxage: not set -> 30")
         self.assertEqual(self.state(), before)
         struck = strike(self.laptop, EVENTS, second_person, signal.SIGINT)
         self.assertEqual(struck.code, 130, struck.words)

@@ -130,7 +130,7 @@ class Firewall(WithFirewall):
         late.kill()
         before = self.containers()
         self.site.document["networkPolicies"] = False
-        self.site.run("apply", "--file", FILE, "--yes", "--skip-check")
+        self.site.run("apply", "--file", FILE, "--yes", "--skip-check", "--on-purpose")
         self.assertEqual([self.has_rules(node) for node in (self.control, self.worker)], [False, False])
         self.assertTrue(self.reaches("other", "db"))
         self.assertEqual(self.containers(), before)

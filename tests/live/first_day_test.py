@@ -111,7 +111,7 @@ class FirstDay(unittest.TestCase):
         self.assertEqual(self.site.apply(), [f"{CONTROL}: schedule the renewal of certificates"])
         sh(self.control, "systemctl is-active kcluster-certs-renew.timer; systemctl start kcluster-certs-renew.service")
         self.site.document["renewCertificates"] = False
-        self.site.apply()
+        self.site.apply("--on-purpose")
         self.assertFalse(self.control.exec(["systemctl", "cat", "kcluster-certs-renew.timer"]).ok)
 
     def anonymous_status(self):
@@ -128,7 +128,7 @@ class FirstDay(unittest.TestCase):
         sh(self.worker, "test -e /var/lib/kubelet/pki/kubelet-server-current.pem")
         self.assertEqual(self.site.apply(), [])
         del self.site.document["profile"]
-        self.assertIn("check: the cluster works", self.site.run(*APPLY).check().out)
+        self.assertIn("check: the cluster works", self.site.run(*APPLY, "--on-purpose").check().out)
         self.assertEqual(self.anonymous_status(), "200")
 
 
