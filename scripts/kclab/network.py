@@ -10,6 +10,9 @@ from pathlib import Path
 from kclab.settings import GATEWAY, PREFIX
 from kclab.shell import run
 
+# Without one, a bridge takes the lowest of its ports'. It would change when a node leaves, and cut the others off.
+_GATEWAY_MAC = "02:00:00:00:00:01"
+
 
 def namespaces(prefix: str) -> list[str]:
     """Names of the network namespaces that begin with the prefix."""
@@ -41,7 +44,7 @@ def switch_up(switch: str) -> None:
         return
     run(["ip", "netns", "add", switch]).check()
     _ip(switch, "link set lo up")
-    _ip(switch, "link add br0 type bridge")
+    _ip(switch, f"link add br0 address {_GATEWAY_MAC} type bridge")
     _ip(switch, f"address add {GATEWAY}/{PREFIX} dev br0")
     _ip(switch, "link set br0 up")
     _setting(switch, "net.ipv4.ip_forward", "1")
@@ -59,7 +62,7 @@ def port(address: str) -> str:
 def add_subnet(switch: str, gateway: str, mtu: int = 1500) -> None:
     """Another segment, which the switch routes to. A node with an address there is plugged into it."""
     switch_up(switch)
-    _ip(switch, f"link add {_segment(gateway)} type bridge")
+    _ip(switch, f"link add {_segment(gateway)} address {_GATEWAY_MAC} type bridge")
     _ip(switch, f"address add {gateway}/{PREFIX} dev {_segment(gateway)}")
     _ip(switch, f"link set {_segment(gateway)} mtu {mtu} up")  # set like this, it outlasts its ports
 

@@ -26,10 +26,6 @@ class NamedAddons(LocalVolumes, UndeletedRelease):
         self.site.document.setdefault("addons", []).extend(ENTRIES)
         self.site.apply("--skip-check")
 
-    def test_a_helm_release_comes_back_with_its_data_and_metallbs_addresses_which_the_laptop_reaches(self):
-        self.install_by_name()
-        self.assert_release_comes_back()
-
     def test_local_path_keeps_the_data_of_a_deleted_namespace_for_undelete_until_its_disk_is_full(self):
         self.install_by_name()
         (volume,) = self.write_notes("diary", "pages")
@@ -50,6 +46,10 @@ class NamedAddons(LocalVolumes, UndeletedRelease):
         self.run_timers()
         self.await_removal(volume)
         self.assertRegex(self.volume_status()[1], f"{self.worker.name} ran short .* early: diary/pages")
+
+    def test_a_helm_release_comes_back_with_its_data_and_metallbs_addresses_which_the_laptop_reaches(self):
+        self.install_by_name()
+        self.assert_release_comes_back()
 
     def test_addons_by_name_leave_with_their_pods_and_timers(self):
         self.install_by_name()

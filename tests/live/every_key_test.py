@@ -49,6 +49,8 @@ ELSEWHERE = {
     "intermediateVersions": "OldClusterOfOne",
     "drainForPatches": "Journey",
     "networkPolicies": "Firewall",
+    "notify": "SecondYear",
+    "users": "Team",
 }
 
 
@@ -61,6 +63,7 @@ def keys():
         "profile": "hardened",
         "renewCertificates": True,
         "encryptSecrets": True,
+        "monitor": True,
         "backup": {"directory": "/var/backups", "drill": True},
         "packages": ["keepalived"],
         "kernelModules": ["overlay"],
@@ -224,11 +227,11 @@ class Upkeep:
         self.assertEqual([json.loads(line)["when"] for line in asked], ["afterReady"] * 2)
         self.assertRegex(self.site.run("history", *FROM_FILE).check().out, "all .*reboot -f +succeeded")
 
-    def test_a_renewal_extends_every_certificate_also_the_served_ones_and_the_users(self):
+    def test_a_renewal_extends_every_certificate_also_the_served_ones_and_leaves_the_personal_one(self):
         before, data = self.expiries(), self.site.data()
         self.site.drive("certs", "renew", "all", *FROM_FILE)
         after = self.expiries()
-        self.assertEqual((len(before), [name for name in before if after[name] <= before[name]]), (14, []))
+        self.assertEqual((len(before), [name for name in before if after[name] <= before[name]]), (14, ["user"]))
         self.assertEqual(self.site.data(), data)
         self.assertEqual(len(self.site.drive("etcd", "defrag", *FROM_FILE)["defragmented"]), 1)
 
@@ -261,6 +264,7 @@ class Backups:
         for each in (item("Secret", "login", stringData={"a": "b"}), workload("front", replicas=1)):
             each["metadata"]["namespace"] = "orders"
             web.apply(self.cluster, each)
+        self.site.kubectl("-n", "orders", "rollout", "status", "deployment/front", "--timeout=90s")
         self.back_up()
         self.site.kubectl("delete", "namespace/orders")
         self.site.kubectl("create", "configmap", "after-the-deletion")

@@ -18,6 +18,7 @@ from live.internet import Internet
 from live.lived_in import workload
 from live.protected_site import FROM_FILE, ProtectedSite
 from live.shared_cluster import SharedCluster
+from live.ssh_site import FILE
 from live.steady import Steady
 from live.steady_client import Stream
 from live.strike import at_action, kill_at
@@ -215,6 +216,13 @@ class PatchDayFaults(OnPatchedCluster):
     """The faults that take minutes."""
 
     lab_name = "livepatchfaults"
+
+    def test_the_commands_of_every_month_work(self):
+        page = (REPOSITORY / "docs/every-month.md").read_text()
+        commands = re.findall(r"(?m)^kcluster (.*?) *(?:#.*)?$", page)
+        self.assertEqual(len(commands), 8)
+        for command in commands:
+            self.site.run(*command.replace("cluster.yaml", FILE).split()).check()
 
     def test_a_runc_that_cannot_start_containers_harms_one_machine(self):
         self.offer("broken_runc 1.1.80")

@@ -94,6 +94,12 @@ void add_closing(const MachinesFile& file, const Survey& survey, FleetPlan& plan
   plan.add({.lanes = {lane}, .after_all = true, .closing = true});
 }
 
+void add_approval_timers(const MachinesFile& file, const Survey& survey, FleetPlan& plan) {
+  plan.add_for_each({.essential = true}, survey, [&](const SeenMachine& each) {
+    return each.is_member() ? plan_approval_timer(each, file) : FleetLane();
+  });
+}
+
 void add_release_of_workloads(const Survey& survey, FleetPlan& plan) {
   if (survey.has_stale_hold)
     plan.add({{{{survey.leader, "start the workloads that a rehearsal's backup holds",
@@ -123,9 +129,7 @@ FleetPlan plan_apply(const MachinesFile& file, const Survey& survey, const Apply
   add_release_of_workloads(survey, plan);
   add_removals(lost, file, survey, choices, plan);  // etcd takes no new member beside them
   add_replacements(survey, choices, plan);
-  plan.add_for_each({.essential = true}, survey, [&](const SeenMachine& each) {
-    return each.is_member() ? plan_approval_timer(each, file) : FleetLane();
-  });
+  add_approval_timers(file, survey, plan);
   add_reconfiguration(file, survey, choices.drain.batch, plan);
   const bool kube_proxy_waits =
       !nodes_in_kube_proxys_way(survey).empty() && kube_proxy_skips_balancer(file, survey);
