@@ -61,6 +61,19 @@ dropping_guard() {
   end
 }
 
+# A lab's node cannot boot another kernel, so this one only changes what the running one is called.
+dropping_kernel() {
+  begin linux-image-9.9.9-lab 1
+  file /usr/share/kernel-release <<<9.9.9-lab
+  printf '%s\n' '[Service]' Type=oneshot RemainAfterExit=yes "ExecStart=iptables -t mangle -I FORWARD -j DROP" \
+    "ExecStart=mount --bind /usr/share/kernel-release /proc/sys/kernel/osrelease" \
+    "ExecStop=iptables -t mangle -D FORWARD -j DROP" | file /usr/lib/systemd/system/kernel.service
+  mkdir "$root/usr/lib/systemd/system/multi-user.target.wants"
+  ln -s ../kernel.service "$root/usr/lib/systemd/system/multi-user.target.wants"
+  end
+  plain notes 2 "Depends: linux-image-9.9.9-lab"
+}
+
 mended_guard() {
   guard 4
   file /etc/systemd/system/guard.service <<<$'[Service]\nExecStart=true'

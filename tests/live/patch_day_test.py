@@ -251,6 +251,16 @@ class PatchDayFaults(OnPatchedCluster):
         self.assertIn("its update was taken back", " ".join(self.site.run(*UPDATE).err.split()))
         self.assertEqual((self.states(), self.cordoned()), (before, []))
 
+    def test_a_new_kernel_that_is_left_as_the_suspect_keeps_its_machine_cordoned(self):
+        self.offer("dropping_kernel")
+        self.addCleanup(self.cluster.kubectl, "uncordon", self.first.name)
+        self.addCleanup(sh, self.first, "systemctl stop kernel; dpkg --purge linux-image-9.9.9-lab")
+        old = self.first.read("/proc/sys/kernel/osrelease").decode().strip()
+        failed = " ".join(self.site.run(*UPDATE).err.split())
+        self.assertRegex(failed, f"its new kernel 9.9.9-lab is the suspect .*choose {re.escape(old)} under")
+        self.site.apply("--skip-check")
+        self.assertEqual((self.cordoned(), self.versions("notes")), ([self.first.name], ["1"] * 3))
+
     def test_a_cluster_that_fails_its_check_gets_no_update(self):
         self.offer("plain notes 2")
         sh(self.second, "iptables -t mangle -I FORWARD -j DROP")

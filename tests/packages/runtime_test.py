@@ -1,11 +1,7 @@
 """Upgrades of packages: the runtime, a kernel, and from repositories that have ended."""
 
-import re
-import subprocess
-
 from kclab.parts import cache, others
 from kclab.parts.part import ensure
-from kclab.settings import KCLUSTER
 from kclab.systems import System
 from packages import setup_test
 from servers import repository
@@ -98,21 +94,22 @@ upgrade-runtime.sh containerd 2.0 --check >/dev/null || true""")
             said, "(?s)^nothing changed.*no repository has containerd 3.0.*no longer supports runtime_type"
         )
 
-    def test_the_command_in_the_help_of_reboot_installs_a_new_kernel(self):
+    def test_an_update_installs_a_new_kernel_and_its_revert_leaves_that(self):
         """A distribution's kernel is a package that depends on another one for each release."""
-        helped = subprocess.check_output([KCLUSTER, "reboot", "--help"], text=True)
-        (command,) = re.findall(r'"(apt-get [^"]*)"', " ".join(helped.split()))
         for number in ("6.1.0", "6.2.0"):
             folder = self.given / "served/mirror.example" / number
             repository.pack(folder, f"linux-image-{number}", number, {f"boot/vmlinuz-{number}": ""})
             repository.pack(folder, "linux-image-generic", number, {}, f"linux-image-{number}")
             repository.sign(folder, self.key)
-        said = self.run_there(f"""offer() {{
+        said = self.run_there("""offer() {
   echo "deb [trusted=yes] https://mirror.example/$1 /" >/etc/apt/sources.list.d/kernel.list; quietly apt-get update
-}}
+}
 offer 6.1.0; quietly apt-get -y install linux-image-generic
-offer 6.2.0; quietly {command}; ls /boot""")
-        self.assertEqual(said.split(), ["vmlinuz-6.1.0", "vmlinuz-6.2.0"])
+offer 6.2.0; due=$(update-packages.sh list 2>/dev/null | awk '/^change linux/ { print $2 "=" $4 }')
+quietly update-packages.sh prepare $due
+for step in install revert; do quietly update-packages.sh $step; versions linux-image-generic; done; ls /boot""")
+        generic = [f"linux-image-generic {number}-1.1 install" for number in ("6.2.0", "6.1.0")]
+        self.assertEqual(said.splitlines(), [*generic, "vmlinuz-6.1.0", "vmlinuz-6.2.0"])
 
     def test_a_repository_whose_key_has_expired_is_checked_and_used_with_a_later_one(self):
         said = self.run_there("""again setup-kubetools.sh v1.32.3 --check

@@ -18,7 +18,7 @@ from packages.made import LIMIT, ROOT
 from servers import repository, web_server
 
 HERE = Path(__file__).resolve().parent
-SCRIPTS = ["setup-common.sh", "setup-container.sh", "setup-kubetools.sh", "upgrade-runtime.sh"]
+SCRIPTS = ["setup-common.sh", "setup-container.sh", "setup-kubetools.sh", "upgrade-runtime.sh", "update-packages.sh"]
 STUBS = ["systemctl", "modprobe", "swapoff"]
 HOSTS = ["pkgs.k8s.io", "download.opensuse.org", "download.docker.com", "mirror.example"]
 MIRROR = "mirror.example/kubernetes/core/stable/{minor}/deb"

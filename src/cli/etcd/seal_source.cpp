@@ -201,7 +201,7 @@ ChosenBackup add_backup_argument(CLI::App& command, BackupChoice& choice) {
     }
     if (choice.file.empty())
       throw Error("a backup is required, because the file has no backup.destination",
-                  "kcluster etcd " + command.get_name() + " BACKUP", Exit::usage);
+                  "kcluster etcd " + command.get_name() + " BACKUP; for the default backups, run it on a control plane without --file", Exit::usage);
     return choice;
   };
 }
