@@ -1,10 +1,15 @@
 """Running other programs, and saying what is going on."""
 
+import os
+import signal
 import subprocess
+import threading
 import time
 from collections.abc import Callable, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
+from subprocess import PIPE
 from typing import BinaryIO
 
 from kclab.progress import activity
@@ -72,6 +77,18 @@ def run(
     return _run(argv, label, timeout, data=stdin or b"")
 
 
+def _resume_if_orphaned(pid: int, ended: threading.Event) -> None:
+    """nsenter stops when its child does. A node that shuts down stops and then kills all its processes, and cannot end
+    until nsenter has reaped that child."""
+    while not ended.wait(1):
+        with suppress(OSError):  # it has ended
+            if Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[0] != "T":
+                continue
+            children = subprocess.run(["ps", "-o", "state=", "--ppid", str(pid)], capture_output=True, check=False)
+            if set(children.stdout.split()) == {b"Z"}:
+                os.kill(pid, signal.SIGCONT)
+
+
 def _run(
     argv: Sequence[str],
     label: tuple[str, ...],
@@ -80,15 +97,24 @@ def _run(
     data: bytes | None = None,
 ) -> Result:
     try:
-        with activity(" ".join(label[:3])):  # later words may hold a token
-            done = subprocess.run(
-                list(argv), stdin=file, input=data, capture_output=True, timeout=timeout, check=False
-            )
+        with (
+            activity(" ".join(label[:3])),  # later words may hold a token
+            subprocess.Popen(list(argv), stdin=file or PIPE, stdout=PIPE, stderr=PIPE) as program,
+        ):
+            ended = threading.Event()
+            threading.Thread(target=_resume_if_orphaned, args=(program.pid, ended), daemon=True).start()
+            try:
+                out, err = program.communicate(data, timeout)
+            except BaseException:
+                program.kill()
+                raise
+            finally:
+                ended.set()
     except subprocess.TimeoutExpired as late:
         raise LabError(f"{' '.join(label)}: no end after {timeout} s") from late
     except FileNotFoundError as missing:
         raise LabError(f"{argv[0]} is not installed", "scripts/lab up installs it") from missing
-    return Result(label, done.returncode, done.stdout, done.stderr.decode(errors="replace"))
+    return Result(label, program.returncode, out, err.decode(errors="replace"))
 
 
 def wait(what: str, limit: float, ready: Callable[[], bool], pause: float = 0.05) -> None:
