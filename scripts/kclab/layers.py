@@ -18,7 +18,7 @@ from kclab.settings import CACHE, PACKAGE
 from kclab.shell import LabError, Result, run, say
 
 _SCRIPTS = PACKAGE / "layers"
-_ONLINE = ("packages", "mirror")  # the others have no network, so that they change nothing of this machine's
+_ONLINE = ("packages", "mirror", "release")  # the others have no network, so that they change nothing of this machine's
 _PROXIES = ("http_proxy", "https_proxy", "no_proxy")
 
 

@@ -1,5 +1,6 @@
 #include "agent/step.h"
 
+#include "base/attempt.h"
 #include "base/error.h"
 #include "base/shell.h"
 #include "base/text.h"
@@ -13,6 +14,16 @@ Path step_file(const char* name = "") { return Path("/run/kcluster/step") / name
 
 std::string read_step(const char* name, const Ports& ports) {
   return ports.files.read(step_file(name)).value_or("");
+}
+
+/// systemd does not respond while a step that updates its package restarts it.
+bool is_unit_active(const std::string& unit, const Ports& ports) {
+  Attempt<bool> is_active;
+  ports.clock.await("systemd to respond", Seconds(90), [&] {
+    is_active = attempt([&] { return ports.system.active(unit); });
+    return is_active ? std::nullopt : std::optional(is_active.why);
+  });
+  return *is_active;
 }
 
 }  // namespace
@@ -61,7 +72,7 @@ void start_step(const Launch& step, Ports& ports) {
 
 std::optional<std::string> running_step(const Ports& ports) {
   const auto unit = read_step("unit", ports);
-  if (unit.empty() || read_step("exit", ports).ends_with('\n') || !ports.system.active(unit))
+  if (unit.empty() || read_step("exit", ports).ends_with('\n') || !is_unit_active(unit, ports))
     return std::nullopt;
   return read_step("summary", ports);
 }

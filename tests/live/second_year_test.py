@@ -340,7 +340,7 @@ class SecondYearOutages(OnAgingCluster):
         sh(self.control, f"openssl x509 -in {ca}.crt -key {ca}.key -days 5 -out {ca}.crt")
         line = self.assert_found("ca-expires-soon", "front-proxy-ca.crt expires in 5 days")
         self.assertIn("rotate-ca", kcluster(self.control, "certs", "check-expiration", "--warn-days=30").err)
-        self.paste(line)
+        self.paste(line, "--yes")
         self.assert_gone("front-proxy-ca.crt")
 
     def test_after_all_has_expired_there_is_one_remedy_and_the_timer_applies_it(self):
