@@ -23,12 +23,16 @@ using State = PackageUpdate::State;
 using Names = std::set<std::string>;
 
 constexpr Seconds kCheckTimeout{30};
+/// After a control plane's reboot, another node's kubelet may need two minutes to see new pods.
+constexpr Seconds kCheckTimeoutOfControlPlane{180};
 
 /// Throws Error with the causes. False: it could not try everything.
 bool require_check(const Names& machines, ActionRun& run) {
   const std::lock_guard held(run.members.checking);
-  const auto report = check_during_drain(machines, run.survey.leader, kCheckTimeout,
-                                         run.members.fleet, run.members.here.clock);
+  const auto timeout =
+      run.machine().spec.control_plane ? kCheckTimeoutOfControlPlane : kCheckTimeout;
+  const auto report = check_during_drain(machines, run.survey.leader, timeout, run.members.fleet,
+                                         run.members.here.clock);
   if (!report.error) return report.complete;
   std::vector<std::string> causes;
   for (const auto& each : report.error->findings) {

@@ -31,7 +31,6 @@ from bench import (
     tunnel,
     upgrade,
     upgrade_path,
-    wide,
 )
 from bench.measure import HEADER, Case, binary_line, compare
 from kclab import host, progress
@@ -87,7 +86,6 @@ ENDS = {
     "maintenance-ha": maintenance.three_control_planes,
     "patch": maintenance.without_drains,
     "update": patch_day.good_update,
-    "wide": wide.every_command,
 }
 
 # Groups of components that cases need beyond nodes of two versions.

@@ -1,6 +1,7 @@
 """`kcluster reboot --update` against a script of drain, apt, reboot and uncordon."""
 
 import shlex
+import sys
 import time
 
 from bench.changes import fresh_lab
@@ -11,7 +12,7 @@ from kclab.shell import wait
 from live.changes import sh
 from live.lived_in import workload
 from live.patch_day_test import BOOT_ID, UPDATE, publish
-from live.protected_site import ProtectedSite
+from live.protected_site import FROM_FILE, ProtectedSite
 
 PACKAGES = 20
 # The first needs no reboot, which the script cannot know. The second does.
@@ -53,10 +54,10 @@ def good_update(rounds):
         for version, (case, way) in enumerate(runs, 1):
             for node in site.nodes:
                 publish(node, *(f"plain {name} {version}" for name in (*names, UPDATES[case])))
-            site.await_health()
-            site.cluster.wait_settled()
+            site.run("check", *FROM_FILE, "--timeout=3m").check()  # the kubelets have connected again
             began = time.monotonic()
             ways[way](site)
             taken[case][way].append(time.monotonic() - began)
+            print(f"{case}, {way}: {taken[case][way][-1]:.0f} s", file=sys.stderr, flush=True)
             assert site.everywhere("/usr/share/tool0/version") == [f"{version}\n".encode()] * len(site.nodes)
     return "\n".join(line(case, "s", 0.5, taken[case]) for case in UPDATES)

@@ -333,7 +333,8 @@ MachineFacts worker_facts(const MachineFacts& said) {
           .lacks_libcurl = said.lacks_libcurl,
           .timers = said.timers,
           .has_bridge_parts = said.has_bridge_parts,
-          .lacks_x86_64_v2 = said.lacks_x86_64_v2};
+          .lacks_x86_64_v2 = said.lacks_x86_64_v2,
+          .due_sources = said.due_sources};
 }
 
 void accept_changing_cas(Survey& survey) {
