@@ -48,10 +48,10 @@ class Wait(unittest.TestCase):
         self.assertLess(self.clock.now, 54)
 
 
-if __name__ == "__main__":
-    unittest.main()
-
-
 class Run(unittest.TestCase):
     def test_a_program_that_has_stopped_with_its_child_goes_on_once_that_is_dead(self) -> None:
         self.assertEqual(shell.run(["sh", "-c", "sleep 0.2 & kill -STOP $$; echo resumed"], timeout=10).out, "resumed\n")
+
+
+if __name__ == "__main__":
+    unittest.main()

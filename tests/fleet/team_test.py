@@ -42,6 +42,7 @@ class Access(FleetTest):
         self.fleet.run("kubeconfig", "revoke", "carol").check()
         restored = self.fleet.run("etcd", "restore", "/root/backup.tar", "--yes", "--skip-check")
         self.assertEqual((restored.exit, self.holders()), (0, ["ana"]), restored.error)
+        self.assertEqual([each for each in restored.incidents if "quorum" not in each], [])
 
     def test_blank_machines_cannot_know_who_was_revoked_so_they_trust_nobody(self):
         self.add_carol()

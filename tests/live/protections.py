@@ -19,6 +19,7 @@ class Protected:
         sh(control, f"{kubectl} create configmap shown --from-literal=a=the-text-of-a-setting")
         found = sh(control, "grep -rahoE 'the-text-of-a-(secret|setting)' /var/lib/etcd | sort -u")
         self.assertEqual(found, "the-text-of-a-setting\n")
+        self.assertEqual(sh(control, "cd /var/lib/kcluster/backups; stat -c %a . *.tar"), "700\n600\n")
         self.assertEqual(sh(control, "find /var/lib/kcluster/backups -printf '%y %m\\n' | sort -u"), "d 700\nf 600\n")
         kcluster(control, "etcd", "verify").check()
         self.assertIn("this cluster lacks backups off the machine", kcluster(control, "status").out)

@@ -89,6 +89,10 @@ class Packages(InFreshRoot):
         repository.pack(served / "mirror.example/tools", "iptables", "9", {})
         repository.sign(served / "mirror.example/tools", key)
 
+    def test_a_new_machine_holds_its_runtime_and_the_cni_plugins(self):
+        said = self.run_there("quietly setup-container.sh; quietly setup-kubetools.sh v1.36.3; apt-mark showhold")
+        self.assertEqual(said.split(), ["containerd", "kubectl", "kubelet", "kubernetes-cni", "runc"])
+
     def test_kubetools_are_installed_and_held_and_a_second_run_changes_nothing(self):
         said = self.run_there("""echo 'UUID=1-2 none swap sw 0 0' >/etc/fstab
 echo dev-zram0.swap loaded >/tmp/state/swaps
