@@ -1,5 +1,7 @@
 #include "diagnosis/evidence.h"
 
+#include <fmt/chrono.h>
+
 #include <algorithm>
 #include <optional>
 
@@ -69,6 +71,21 @@ std::optional<int> second_of(const std::string& line) {
   return day * day_seconds + two(6) * 3600 + two(9) * 60 + two(12);
 }
 
+/// The kubelet said it of a pod whose container has started since. klog's headers have the local
+/// time and no year, so a start on a much later day may be one of last year.
+bool is_outdated(const std::string& line, const ContainerEvidence& pod) {
+  const auto& container = pod.container;
+  const auto said = second_of(line);
+  const auto names_it = [&](const char* before) {
+    return line.find(before + container.name + "-") != std::string::npos;
+  };
+  if (!said || container.started <= 0) return false;
+  if (!names_it(" pod=\"kube-system/") && !names_it(" failed in pod ")) return false;
+  const auto start = fmt::localtime(static_cast<std::time_t>(container.started / 1'000'000'000));
+  const int started = second_of(fmt::format("I{:%m%d %T}] ", start)).value();
+  return *said < started && started - *said < day_seconds;
+}
+
 bool is_error(const std::string& line) {
   return header_end(line) == 0 || line[0] == 'E' || line[0] == 'F';
 }
@@ -132,7 +149,10 @@ Evidence gather(const Attempt<std::vector<Container>>& containers, const System&
   evidence.kubelet_active = !active || *active;
   if (auto lines = attempt([&] { return system.journal("kubelet", journal_lines); }))
     for (const auto& line : *lines)
-      if (!is_settled(line, files)) evidence.kubelet.push_back(line);
+      if (!is_settled(line, files) &&
+          std::ranges::none_of(evidence.containers,
+                               [&](const auto& pod) { return is_outdated(line, pod); }))
+        evidence.kubelet.push_back(line);
   return evidence;
 }
 

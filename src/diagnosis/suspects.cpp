@@ -6,6 +6,7 @@
 
 #include "base/shell.h"
 #include "base/text.h"
+#include "diagnosis/causes.h"
 #include "diagnosis/masked_lines.h"
 #include "diagnosis/proofs.h"
 #include "kubernetes/node_files.h"
@@ -89,6 +90,13 @@ bool may_lie_elsewhere(const Ailment& cause, const ChangedFile& file) {
           cause.name == "not-ready");
 }
 
+/// Such a static pod fails whatever its files say.
+bool waits_for_another_pod(const ChangedFile& file, const Examination& seen) {
+  const auto troubled = seen.troubled();
+  return seen.manifest(file.reader) != nullptr &&
+         follows_from(file.reader, std::vector(troubled.begin(), troubled.end()));
+}
+
 /// Such a kubeconfig needs other credentials, which no earlier version has.
 bool belongs_to_another_user(const ChangedFile& file, const Examination& seen) {
   return std::ranges::any_of(seen.certificates, [&](const Examination::Certificate& each) {
@@ -153,7 +161,7 @@ std::optional<Candidate> candidate(const ChangedFile& file, const Symptoms& symp
           continue;
         add_symptom(*name, cause, made.suspect);
         made.has_own_root |= names == &table->own && cause.root() && !has_not_failed(cause, seen) &&
-                             !may_lie_elsewhere(cause, file);
+                             !may_lie_elsewhere(cause, file) && !waits_for_another_pod(file, seen);
       }
   if (made.suspect.symptoms.empty() && file.fault.empty()) return std::nullopt;
   if (!file.fault.empty()) made.suspect.errors.push_back(file.fault);

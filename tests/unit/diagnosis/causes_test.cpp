@@ -163,6 +163,15 @@ TEST_CASE("a component that exits at once is given up early, unless it was waiti
   CHECK(hope("leaderelection lost", 1) == Hope::some);
 }
 
+TEST_CASE("another client's bad certificate is not the server's fault") {
+  const auto* line = GENERATE(
+      "http: TLS handshake error from 10.244.0.3:40112: remote error: tls: bad certificate",
+      R"("Unable to authenticate the request" err="x509: certificate signed by unknown authority")");
+  Evidence evidence;
+  evidence.containers = {exited("kube-apiserver", line)};
+  CHECK(diagnose(evidence)->name == "exits");
+}
+
 TEST_CASE("an unknown end is told by its state and last line, roots first") {
   Evidence evidence;
   evidence.containers = {exited("kube-apiserver", "bye"), exited("etcd", "gone")};

@@ -1,5 +1,7 @@
 #include "diagnosis/evidence.h"
 
+#include <fmt/chrono.h>
+
 #include <catch2/catch.hpp>
 
 #include "host/memory_files.h"
@@ -63,6 +65,22 @@ TEST_CASE("gathered are the newest container of each name and the kubelet's jour
   CHECK(evidence.kubelet == Lines{"one", "two"});
   CHECK(evidence.kubelet_active);
   CHECK(evidence.runtime_silence.empty());
+}
+
+TEST_CASE("what the kubelet said of a container before its start no longer counts") {
+  constexpr std::time_t kStart = 1'800'000'000, kMonth = 30 * 86'400;
+  const auto line = [](std::time_t time, const char* pod) {
+    return fmt::format(R"(E{:%m%d %T}.000001 1 a.go:1] "Error" pod="kube-system/{}-cp1")",
+                       fmt::localtime(time), pod);
+  };
+  Containers cri;
+  cri.all = {container("kube-scheduler", 1), container("etcd", 1)};
+  cri.all[0].started = std::int64_t{kStart} * 1'000'000'000;
+  cri.all[1].started = std::int64_t{kStart - kMonth} * 1'000'000'000;  // in the year before
+  const Lines kept{line(kStart - 5, "etcd"), line(kStart + 5, "kube-scheduler")};
+  MemorySystem system{Machine{}};
+  system.machine.journals["kubelet"] = {line(kStart - 5, "kube-scheduler"), kept[0], kept[1]};
+  CHECK(gather(cri, system, MemoryFiles()).kubelet == kept);
 }
 
 TEST_CASE("of a log its last lines count, without empty ones") {

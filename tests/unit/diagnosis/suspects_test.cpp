@@ -131,6 +131,16 @@ TEST_CASE_METHOD(EditedNode, "an edit is not blamed while the component that it 
   CHECK(only_root().name == "api-down");
 }
 
+TEST_CASE_METHOD(EditedNode, "an edit is not blamed while the API server that it needs is starting") {
+  seen.changed = {
+      {"/etc/kubernetes/manifests/kube-scheduler.yaml", "kube-scheduler", "", "- --v=2\n"}};
+  seen.components[0].why = "connection refused";
+  seen.manifests[1].modified = seen.now;
+  let_exit(seen, "kube-scheduler", "Leaderelection lost");
+  seen.told.kubelet = {R"(failed to create containerd task" pod="kube-system/kube-scheduler-a")"};
+  CHECK(only_root().name != kChangedFileCause);
+}
+
 TEST_CASE_METHOD(EditedNode,
                  "a kubelet that was stopped, or has just started, is not blamed on an edit") {
   seen.changed = {{"/var/lib/kubelet/config.yaml", readers::kubelet, "maxPods: 7\n", ""}};
