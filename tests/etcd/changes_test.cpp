@@ -17,6 +17,7 @@
 #include "phases/backup/take_backup.h"
 #include "snapshot/key_store.h"
 #include "snapshot/message.h"
+#include "status/saved_changes.h"
 #include "tests/etcd/real_cluster.h"
 #include "tests/support/mortal_files.h"
 
@@ -272,6 +273,25 @@ TEST_CASE("an etcd whose past was replaced gets a new backup, not the old one's 
   machine.clock.advance(kMinute);
   machine.run_timer(machine.files);
   CHECK((machine.saved_at("latest") == machine.in_etcd()));
+}
+
+TEST_CASE("control planes that get a new version take one backup between them", "[changes]") {
+  SavingMachine machine(EtcdLine::v3_6);
+  const auto run_timer_at = [&](const std::string& version) {
+    machine.files.make_dir("/etc/kubernetes/manifests", 0700);
+    machine.files.write("/etc/kubernetes/manifests/kube-apiserver.yaml",
+                        "spec: {containers: [{name: kube-apiserver, command: [kube-apiserver], "
+                        "image: 'kube-apiserver:" + version + "'}]}", {0600});
+    machine.clock.advance(kMinute);
+    machine.run_timer(machine.files);
+    return machine.names_in("").size() - 1;
+  };
+  REQUIRE(run_timer_at("v1.33.4") == 1);
+  const auto note_of_second = saved_changes(machine.files).value();
+  CHECK(run_timer_at("v1.34.3") == 2);
+  note_saved_changes(note_of_second, machine.files);
+  CHECK(run_timer_at("v1.34.3") == 2);
+  CHECK(run_timer_at("v1.33.4") == 3);
 }
 
 TEST_CASE("retention removes changes with their backup, and does not count a backup after a gap",

@@ -136,7 +136,10 @@ void ChangeKeeper::save() {
   if (!chain)
     throw ChangesEnded("there is no backup since the last restore, or with the present key");
   if (chain->has_gap()) throw ChangesEnded("a file of changes is missing");
-  if (!keys_.empty() && !note_.keys.empty() && keys_ != note_.keys)
+  // All control planes change their keys and version, and one backup serves them all.
+  const auto taken = parse_backup_name(chain->files.front().backup).value().taken;
+  const bool has_new_backup = note_.reached && taken > *note_.reached;
+  if (!keys_.empty() && !note_.keys.empty() && keys_ != note_.keys && !has_new_backup)
     throw ChangesEnded("the control plane's keys or version have changed since the last backup");
   const auto last = *chain->end();
   const bool is_from_another = last.time != note_.reached && last.to <= now.revision &&
