@@ -64,6 +64,8 @@ inline constexpr const char* last_backup = "/var/lib/kcluster/last-backup.json";
 /// The backups that `apply` schedules by default; 0700. They leave room on their disk, and `reset`
 /// removes them.
 inline constexpr const char* own_backups = "/var/lib/kcluster/backups";
+/// In a directory or bucket of backups.
+inline constexpr const char* changes_directory = "kcluster-changes";
 /// While it exists, no earlier backup stands in for the timer's next one.
 inline constexpr const char* backup_due = "/var/lib/kcluster/backup-due";
 /// A note for each timer whose last run has failed (status/timer_results.h).

@@ -6,6 +6,7 @@
 #include <charconv>
 
 #include "base/text.h"
+#include "kubernetes/paths.h"
 
 namespace kcluster {
 namespace {
@@ -19,7 +20,7 @@ std::int64_t revision_in(const std::string& text) {
 }
 
 std::string path_in_store(const StoredChanges& file) {
-  return fmt::format("{}/{}", kChangesDirectory, file.name());
+  return fmt::format("{}/{}", paths::changes_directory, file.name());
 }
 
 }  // namespace
@@ -65,7 +66,7 @@ bool ChangeChain::follows_gap() const {
 const std::map<std::string, ChangeChain>& ChangeStore::chains() const {
   if (chains_) return *chains_;
   std::map<std::string, ChangeChain> found;
-  for (const auto& [name, size] : store_.files_in(kChangesDirectory))
+  for (const auto& [name, size] : store_.files_in(paths::changes_directory))
     if (auto file = StoredChanges::parse(name)) {
       file->size = size;
       auto& chain = found[file->backup];

@@ -10,8 +10,6 @@
 /// The files of changes beside the backups of a store.
 namespace kcluster {
 
-inline constexpr const char* kChangesDirectory = "kcluster-changes";
-
 /// One file, as its name describes it.
 struct StoredChanges {
   std::string backup;  ///< the name of the one that it continues

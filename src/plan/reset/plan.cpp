@@ -37,7 +37,7 @@ const ManagedFolder kBackups{
     paths::own_backups,
     {"kcluster-*.tar", "kcluster-*.tar.sealed", "kcluster-*.tar.age", kTemporary},
     ManagedFolder::Folder::goes};
-const ManagedFolder kSavedChanges{std::string(paths::own_backups) + "/kcluster-changes",
+const ManagedFolder kSavedChanges{std::string(paths::own_backups) + "/" + paths::changes_directory,
                                   {"kcluster-*.changes", kTemporary},
                                   ManagedFolder::Folder::goes};
 const ManagedFolder kNetwork{"/etc/cni/net.d", {"10-kcluster.conflist", ".10-kcluster*.kcluster"}};
