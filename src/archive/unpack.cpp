@@ -45,6 +45,13 @@ class Reader {
     });
   }
 
+  /// Of the present file. Returns fewer bytes only at its end.
+  std::string read(std::size_t most) {
+    std::string piece(most, '\0');
+    piece.resize(checked(archive_read_data(raw(), piece.data(), most)));
+    return piece;
+  }
+
  private:
   void require_small(std::int64_t size) const {
     if (static_cast<std::uint64_t>(size) > kLargestUnpacked)
@@ -64,12 +71,6 @@ class Reader {
     self.offset_ += self.input_.size();
     *piece = self.input_.data();
     return std::ssize(self.input_);
-  }
-
-  std::string read(std::size_t most) {
-    std::string piece(most, '\0');
-    piece.resize(checked(archive_read_data(raw(), piece.data(), most)));
-    return piece;
   }
 
   std::size_t checked(la_ssize_t result) const {
@@ -94,6 +95,15 @@ void gunzip(const FileBytes& bytes, const std::string& path, const TakeBytes& ta
   archive_read_support_filter_gzip(reader.raw());
   archive_read_support_format_raw(reader.raw());
   reader.extract([](const std::string&, std::string_view) { return true; }, take);
+}
+
+std::string gunzip_head(const FileBytes& bytes, const std::string& path, std::size_t size) {
+  Reader reader(bytes, path);
+  archive_read_support_filter_gzip(reader.raw());
+  archive_read_support_format_raw(reader.raw());
+  std::string head;
+  reader.for_each([&](archive_entry*, const std::string&) { head = reader.read(size); });
+  return head;
 }
 
 std::string gzipped(std::string_view bytes) {

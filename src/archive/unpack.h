@@ -20,6 +20,10 @@ void gunzip(const FileBytes& bytes, const std::string& path, const TakeBytes& ta
 void untar(const FileBytes& bytes, const std::string& path, const Wants& wants,
            const TakeBytes& take);
 
+/// The first `size` bytes, or all if there are fewer. The rest is not unpacked, so gzip's checksum
+/// is not compared.
+std::string gunzip_head(const FileBytes& bytes, const std::string& path, std::size_t size);
+
 std::string gzipped(std::string_view bytes);
 
 /// Throws Error, naming `source`, unless the tar file has only regular files and directories, each

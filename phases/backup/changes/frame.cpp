@@ -1,7 +1,5 @@
 #include "phases/backup/changes/frame.h"
 
-#include <numeric>
-
 #include "archive/unpack.h"
 #include "base/attempt.h"
 #include "base/json_in.h"
@@ -131,12 +129,11 @@ std::string decrypted_body(std::string body, const SealSource& key) {
 
 }  // namespace
 
-std::string Frame::entries() const {
-  auto all = unpacked(packed_entries);
-  const auto add_size = [](std::uint64_t sum, const KeyChange& each) { return sum + each.size; };
-  if (all.size() != std::accumulate(changes.begin(), changes.end(), std::uint64_t{0}, add_size))
-    throw damaged_frame("its entries do not fit its index");
-  return all;
+std::string Frame::entries(std::size_t size) const {
+  if (size > kLargestFrame) throw damaged_frame("a frame is too large");
+  auto head = gunzip_head(MemoryBytes(packed_entries), "a frame of changes", size);
+  if (head.size() != size) throw damaged_frame("its entries do not fit its index");
+  return head;
 }
 
 std::string frame_bytes(const FrameHeader& header, const ChangeBatch& batch,

@@ -25,8 +25,8 @@ struct Frame {
   std::string checksum = {};
   std::uint64_t end = 0;  ///< where the next one begins
 
-  /// As in ChangeBatch. Throws Error if they do not fit the changes.
-  std::string entries() const;
+  /// The first `size` bytes of those in ChangeBatch. Throws Error if there are fewer.
+  std::string entries(std::size_t size) const;
 };
 
 std::string frame_bytes(const FrameHeader& header, const ChangeBatch& batch,

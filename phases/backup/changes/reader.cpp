@@ -2,6 +2,10 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <deque>
+#include <future>
+
 #include "base/attempt.h"
 
 namespace kcluster {
@@ -81,12 +85,38 @@ Reach ChangeReader::read(std::int64_t revision, const PointInTime& moment, const
   return reach;
 }
 
-std::string ChangeReader::entries(std::uint32_t frame) const {
+Frame ChangeReader::read_again(std::uint32_t frame) const {
   const auto& place = frames_.at(frame);
-  const auto again = read_frame(*files_[place.file], place.offset, key_);
+  auto again = read_frame(*files_[place.file], place.offset, key_);
   if (again.checksum != place.checksum)
     throw Error("a file of changes was modified while it was read", "run the same command again");
-  return again.entries();
+  return again;
+}
+
+// Unpacking takes most of a restore's time, so a few frames are unpacked at once, each only up to
+// the last entry that is needed.
+void ChangeReader::read_entries(std::span<const EntryPlace> places,
+                                const std::function<void(std::string entry)>& take) const {
+  constexpr std::size_t kFramesAtOnce = 4;
+  struct Unpacking {
+    std::span<const EntryPlace> places;
+    std::future<std::string> entries;
+  };
+  std::deque<Unpacking> begun;
+  while (!places.empty() || !begun.empty()) {
+    if (!places.empty() && begun.size() < kFramesAtOnce) {
+      const auto frame = places.front().frame;
+      const std::span own(places.begin(),
+                          std::ranges::upper_bound(places, frame, {}, &EntryPlace::frame));
+      const auto size = std::size_t{own.back().offset} + own.back().size;
+      begun.push_back({own, std::async(std::launch::async, &Frame::entries, read_again(frame), size)});
+      places = places.subspan(own.size());
+      continue;
+    }
+    const auto entries = begun.front().entries.get();
+    for (const auto& place : begun.front().places) take(entries.substr(place.offset, place.size));
+    begun.pop_front();
+  }
 }
 
 }  // namespace kcluster

@@ -1,6 +1,7 @@
 #pragma once
 #include <functional>
 #include <memory>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -38,8 +39,10 @@ class ChangeReader {
   /// first file begins. Damage is no Error, but a store that does not respond is.
   Reach read(std::int64_t revision, const PointInTime& moment, const Take& take);
 
-  /// Of a frame that read() has passed. Throws Error if it has changed since.
-  std::string entries(std::uint32_t frame) const;
+  /// Passes on the entry at each of these places, which read() has named in this order. Throws
+  /// Error if a file has changed since.
+  void read_entries(std::span<const EntryPlace> places,
+                    const std::function<void(std::string entry)>& take) const;
 
  private:
   struct FramePlace {
@@ -48,6 +51,7 @@ class ChangeReader {
     std::string checksum;
   };
 
+  Frame read_again(std::uint32_t frame) const;
   void read_files(const PointInTime& moment, const Take& take, Reach& reach);
   void read_file(std::size_t file, const PointInTime& moment, const Take& take, Reach& reach);
   void read_changes(const Frame& frame, const PointInTime& moment, const Take& take,

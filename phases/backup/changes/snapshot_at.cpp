@@ -85,17 +85,17 @@ Reach MovedSnapshot::go_forward(ChangeReader& changes, const PointInTime& moment
       });
   const auto database = opened_database(*database_, database_->size());
   const auto writes = writes_to_add(fates, database);
+  std::vector<EntryPlace> places(writes.size());
+  std::ranges::transform(writes, places.begin(), &KeptWrite::place);
   BoltEditor editor(*database_, database.meta);
   editor.replace_tail("key", std::nullopt, [&](const BoltEditor::Add& add) {
-    std::string entries;
-    for (std::size_t i = 0; i < writes.size(); ++i) {
-      const auto& [revision, place] = writes[i];
-      if (i == 0 || place.frame != writes[i - 1].place.frame)
-        entries = changes.entries(place.frame);
+    std::size_t done = 0;
+    changes.read_entries(places, [&](std::string entry) {
+      const auto& revision = writes[done++].revision;
       add({revision_bytes(revision.main, revision.sub) + (revision.tombstone ? "t" : ""),
-           entries.substr(place.offset, place.size)});
-      if (pace_) pace_(i + 1, writes.size());
-    }
+           std::move(entry)});
+      if (pace_) pace_(done, writes.size());
+    });
   });
   editor.commit();
   return reach;

@@ -33,7 +33,10 @@ TEST_CASE(
   const ChangeBatch batch{{{.key = "/registry/secrets/shop/login", .revision = 6, .size = 7}},
                           "hunter2"};
   const auto sealed = frame_bytes(header, batch, &key);
-  CHECK(read_frame(MemoryBytes(sealed), 0, &key).entries() == "hunter2");
+  const auto frame = read_frame(MemoryBytes(sealed), 0, &key);
+  CHECK(frame.entries(7) == "hunter2");
+  CHECK(frame.entries(4) == "hunt");
+  CHECK_THROWS_WITH(frame.entries(8), Catch::Contains("do not fit"));
   CHECK(sealed.find("backup") == std::string::npos);
   CHECK_THROWS_WITH(read_frame(MemoryBytes(frame_bytes(header, batch, nullptr)), 0, &key),
                     Catch::Contains("not encrypted"));
