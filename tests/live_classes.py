@@ -12,7 +12,7 @@ from kclab.settings import REPOSITORY
 LARGE = """TwoSubnets VirtualIpOfThree ApplyTogetherLosingOne WithoutEtcdsStep ThreeControlPlanes
 RestoreOfThree FromKubeadm LoadBalancer Recovery VirtualAddress ControlPlanes MaintenanceOfFive
 LongLifeOfThree ReconfigureThree Leaving RotateCaOfThree UpgradeBalanced UpgradeNodes UpkeepOfFour
-LabCommand Offline OfflineImages RevertOnThree""".split()
+LabCommand Offline OfflineImages RevertOnThree SecondYearOfThree""".split()
 # No other lab runs beside these. Four idle nodes take most of a core, so a lab that slows them adds to their cost.
 ALONE = ["ApplyTogether", "HighAvailability"]
 ON_REQUEST = ["LongLife", "LongLifeOfThree", "EightGigabytes"]  # hours, or 40 GB of disk

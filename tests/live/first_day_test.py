@@ -15,6 +15,7 @@ from live.changes import kcluster, sh
 from live.clusters import own_lab
 from live.internet import DEBIAN_FROM_SERVER, Internet
 from live.offline_site import OfflineSite, attempts_to_leave, remedy_in
+from live.protected_site import FROM_FILE
 from live.remedies import paste
 from live.ssh_site import APPLY, Site
 from live.systems_test import PREPARED
@@ -194,3 +195,5 @@ class BareAndOffline(unittest.TestCase):
             self.assertRegex(sh(node, "containerd --version"), r" v2\.")
             self.assertEqual(attempts_to_leave(node), 0)
         self.assert_a_hook_needs_its_image(site)
+        refused = site.run("reboot", *FROM_FILE, "--update", "--yes")
+        self.assertEqual((refused.code, "a bundle has no updates" in " ".join(refused.err.split())), (1, True), refused)

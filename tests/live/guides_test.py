@@ -128,6 +128,12 @@ class Recovery(Guide, Recovering):
         for name in names:
             self.site.reinstall(name)
 
+    def back_up(self, label):
+        """Returns the data with the changes after the backup, which a restore onto blank machines includes."""
+        super().back_up(label)
+        sh(self.site.first.control, "for run in 1 2 3; do systemctl start kcluster-etcd-changes.service; done")
+        return self.site.data()
+
     def lose_two_while_the_first_lags_behind(self):
         first, *others = self.site.named("control-plane")
         older = self.site.drive("etcd", "backups", "--file", FILE)["backups"][-1]["file"]
@@ -156,11 +162,13 @@ class Recovery(Guide, Recovering):
         self.boot("guideloss", (*CONTROL_PLANES, "cka-worker1"))
         self.open("recovery.md")
         site, worker = self.site, self.site.nodes[-1]
-        site.protect(self.enterContext)
-        site.document["backup"]["destination"] = f"s3://{real_servers.BUCKET}/prod"  # as in the guide's file
+        site.protect(self.enterContext, changes=True)
+        site.document["backup"]["destination"] = f"s3://{real_servers.BUCKET}/prod"
+        site.without, site.declines_firewall = ("encryptionAlgorithm",), False
         site.document["endpoint"] = {"virtualIP": VIRTUAL_IP}
         self.in_lab = {"https://minio.example.com": site.store.url, "s3://backups/": f"s3://{real_servers.BUCKET}/"}
         self.follow("Prepare")
+        self.assertEqual(site.apply("--dry-run"), [], "the test's file differs from the guide's")
         data, pod = site.data(), site.run_workload(worker)
         site.drive("etcd", "backup", *FROM_FILE)
         del site.machines[site.reinstall("spare", "192.168.1.30").name]

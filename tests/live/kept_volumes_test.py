@@ -29,9 +29,9 @@ class KeptVolumes(LocalVolumes, WithNamedAddons):
         (cls.worker,) = cls.site.nodes
         cls.site.machines[CONTROL]["taints"] = []
 
-    def apply_with(self, **keys):
+    def apply_with(self, *flags, **keys):
         self.site.document["addons"] = [{"name": "local-path", **keys}]
-        done = self.site.run(*APPLY, "--skip-check").check()
+        done = self.site.run(*APPLY, "--skip-check", *flags).check()
         return done.out + done.err
 
     def create(self, space, *names):
@@ -114,7 +114,7 @@ class KeptVolumes(LocalVolumes, WithNamedAddons):
         self.assertNotIn("expired", self.volume_status()[1])
 
     def test_7_none_erases_nothing_that_is_kept_and_names_the_command_that_does(self):
-        shown = self.apply_with(keepDeletedVolumes="none")
+        shown = self.apply_with("--on-purpose", keepDeletedVolumes="none")
         self.assertEqual(self.policies("used", "third", "plain", "wanted"), ["Delete", "Retain", "Retain", "Retain"])
         self.assertNotIn(TIMER, sh(self.worker, "ls /etc/systemd/system"))
         self.paste_kubectl(next(line for line in shown.splitlines() if "new/third no longer expires" in line))

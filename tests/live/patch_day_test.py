@@ -3,6 +3,7 @@
 import json
 import re
 import shutil
+import signal
 import unittest
 from contextlib import contextmanager
 from pathlib import Path
@@ -12,16 +13,18 @@ from kclab.parts.images import WEB_ARCHIVE
 from kclab.settings import CACHE, CONTROL, REPOSITORY, WORKERS
 from kclab.shell import wait
 from kclab.systems import System
+from live.apply_test import EVENTS
 from live.changes import kcluster, sh
 from live.clusters import own_lab
 from live.internet import Internet
 from live.lived_in import workload
 from live.protected_site import FROM_FILE, ProtectedSite
+from live.second_year_test import PKI, SHORTEN
 from live.shared_cluster import SharedCluster
 from live.ssh_site import FILE
 from live.steady import Steady
 from live.steady_client import Stream
-from live.strike import at_action, kill_at
+from live.strike import at_action, at_phase, kill_at, strike
 from servers import registry
 
 REBOOT = ["reboot", *FROM_FILE, "--yes"]
@@ -36,6 +39,14 @@ IMAGE = "registry.k8s.io/shop/web:1"
 def publish(node, *recipes):
     node.push(Path(__file__).with_name("patch_day.sh"), "/root/patch_day.sh")
     node.exec(["bash", "/root/patch_day.sh", *recipes]).check()
+
+
+def offer_security_update(node, recipe):
+    publish(node, recipe)
+    suite = "/srv/updates/dists/bookworm-security/main/binary-amd64"
+    source = "deb [trusted=yes arch=amd64] file:/srv/updates bookworm-security main"
+    sh(node, f"mkdir -p {suite}; cp /srv/updates/Packages {suite}")
+    sh(node, f"echo '{source}' >/etc/apt/sources.list.d/packages.list; apt-get update")
 
 
 class OnPatchedCluster(SharedCluster):
@@ -102,11 +113,7 @@ class Updates:
         self.assertRegex(self.site.run(*UPDATE).err, f"{self.second.name}: apt cannot read all of its sources")
 
     def test_status_names_a_security_update_of_a_held_package(self):
-        publish(self.first, "runc 1.1.70")
-        suite = "/srv/updates/dists/bookworm-security/main/binary-amd64"
-        source = "deb [trusted=yes arch=amd64] file:/srv/updates bookworm-security main"
-        sh(self.first, f"mkdir -p {suite}; cp /srv/updates/Packages {suite}")
-        sh(self.first, f"echo '{source}' >/etc/apt/sources.list.d/packages.list; apt-get update")
+        offer_security_update(self.first, "runc 1.1.70")
         shown = self.site.run("status", *FROM_FILE).out
         self.assertRegex(shown, "warning: .*runc is held at .* 1.1.70 is waiting.*kcluster reboot --update")
 
@@ -268,6 +275,31 @@ class PatchDayFaults(OnPatchedCluster):
         self.assertIn("fails its check already", " ".join(self.site.run(*UPDATE).err.split()))
         self.assertEqual(self.versions("notes"), ["1"] * 3)
 
+    def test_a_power_cut_gives_pods_their_time_warns_of_a_certificate_and_may_end_with_the_workers(self):
+        flush = "trap 'sleep 5; touch /out/flushed; exit' TERM; while :; do sleep 0.2; done"
+        mounts = {"/usr": "/usr", "/lib": "/usr/lib", "/lib64": "/usr/lib64", "/out": "/srv"}
+        container = {"command": ["/usr/bin/sh", "-c", flush]}
+        container["volumeMounts"] = [{"name": path[1:], "mountPath": path} for path in mounts]
+        pod = {"nodeName": self.first.name, "terminationGracePeriodSeconds": 20}
+        pod["volumes"] = [{"name": path[1:], "hostPath": {"path": source}} for path, source in mounts.items()]
+        web.apply(self.cluster, workload("db", replicas=1, container=container, pod=pod))
+        self.addCleanup(self.cluster.kubectl, "delete", "deployment/db")
+        self.cluster.kubectl("rollout", "status", "deployment/db", "--timeout=90s").check()
+        certificate = f"{PKI}/front-proxy-client.crt"
+        sh(self.control, SHORTEN.format(certificate, f"{PKI}/front-proxy-ca", 20, certificate))
+        warned = " ".join(self.site.run(*REBOOT, "--off").check().err.split())
+        self.assertRegex(warned, "front-proxy-client.crt.* expires in 20 days")
+        wait("every machine to be off", 120, lambda: not any(node.leader() for node in self.site.nodes))
+        self.control.up()
+        wait("the workers to be missed", 180, lambda: self.cluster.kubectl("get", "nodes").out.count("NotReady") == 2, 2)
+        for node in self.site.nodes[1:]:
+            node.up()
+        self.site.forget_neighbours()
+        self.site.await_health()
+        self.site.run("check", *FROM_FILE).check()
+        sh(self.first, "test -e /srv/flushed")
+        self.assertEqual(self.cordoned(), [])
+
     def test_it_works_from_one_of_the_machines_and_with_a_worker_off(self):
         self.offer("plain notes 2")
         self.second.down()
@@ -288,6 +320,51 @@ class PatchDayFaults(OnPatchedCluster):
         self.site.run(*REBOOT, "--off").check()
         wait("every machine to be off", 120, lambda: not any(node.leader() for node in self.site.nodes))
         kcluster(self.control.up(), "etcd", "verify", "/var/lib/kcluster/backups").check()
+
+
+class PatchDayOfOne(SharedCluster):
+    """A cluster without workers."""
+
+    @classmethod
+    def setUpClass(cls):
+        cls.site = ProtectedSite(own_lab(cls, "livepatchone"), (CONTROL,))
+        cls.site.machines[CONTROL]["taints"] = []
+        cls.site.apply("--skip-check")
+        (cls.node,), cls.cluster = cls.site.nodes, cls.site.first
+        publish(cls.node, "first_guard", "plain notes 1")
+        sh(cls.node, "apt-get update; apt-get install -y guard notes; apt-mark hold runc")
+
+    def paste_command(self, text):
+        command = re.search("`(kcluster exec .*?)`", " ".join(text.split()))[1]
+        self.site.laptop.exec(["bash", "-ec", command.replace("NAME", "guard")]).check()
+
+    def installed(self, *names):
+        return sh(self.node, f"dpkg-query -W -f '${{Version}} ' {' '.join(names)}").split()
+
+    def test_a_bad_update_is_taken_back_and_the_rest_follows_once_its_package_is_held(self):
+        publish(self.node, "unconfigurable_guard", "plain notes 2")
+        failed = self.site.run(*UPDATE)
+        self.assertIn("its update was taken back, and it works again", " ".join(failed.err.split()))
+        self.assertEqual(self.installed("guard", "notes"), ["1", "1"])
+        self.paste_command(failed.err)
+        self.assertIn("updated 1 and rebooted 1 of 1", self.site.run(*UPDATE).check().out)
+        self.assertEqual(self.installed("guard", "notes"), ["1", "2"])
+        self.assertNotIn("SchedulingDisabled", self.cluster.read("get", "nodes"))
+
+    def test_the_remedy_for_a_security_update_of_another_minor_version_works(self):
+        offer_security_update(self.node, "runc 1.2.0")
+        self.paste_command(re.search("warning: .*runc is held at .*", self.site.run("status", *FROM_FILE).out)[0])
+        self.assertEqual(self.installed("runc"), ["1.2.0"])
+        self.assertIn("runc", sh(self.node, "apt-mark showhold").split())
+        self.assertNotIn("is held at", self.site.run("status", *FROM_FILE).out)
+
+    def test_after_ctrl_c_a_step_that_goes_on_is_not_called_failed(self):
+        self.site.settings = "apiServer: {extraArgs: [{name: audit-log-maxage, value: '30'}]}"
+        self.site.write()
+        struck = strike(self.site.laptop, EVENTS, at_phase("swap"), signal.SIGINT)
+        endings = [each["event"] for each in struck.events if not each.get("subject")]
+        self.assertEqual((struck.code, "failed" in endings, endings[-1]), (130, False, "interrupted"), struck)
+        wait("the step's end", 120, lambda: self.node.exec(["pgrep", "-f", "audit-log-maxage=30"]).ok, 1)
 
 
 class NextRelease(unittest.TestCase):
