@@ -46,11 +46,12 @@ void refuse_foreign_cni_files(const Survey& survey) {
 }
 
 void read_what_the_move_disturbs(const Client& api, Survey& survey) {
-  for (const auto& pod : api.list("/api/v1/pods?fieldSelector=status.phase%3DRunning"))
+  api.for_each("/api/v1/pods?fieldSelector=status.phase%3DRunning", [&](const Json& pod) {
     if (value_in(pod, "/spec/hostNetwork") != true &&
         !value_in(pod, "/metadata/annotations").contains(kCalicoAddressAnnotation))
       survey.pods_to_restart.push_back(string_in(pod, "/metadata/namespace") + "/" +
                                        string_in(pod, "/metadata/name"));
+  });
   const auto blocks = [](const Json& webhook) {
     return string_in(webhook, "/failurePolicy") == "Fail" &&
            value_in(webhook, "/clientConfig/service").is_object();

@@ -217,10 +217,8 @@ class RotateCa {
   }
 
   std::vector<std::string> pods_to_restart(const Rotation& rotation) const {
-    std::vector<std::string> titles;
-    if (rotation.strands_pods())
-      for (const auto& pod : stale_pods(rotation.settled, api())) titles.push_back(pod_title(pod));
-    return titles;
+    if (!rotation.strands_pods()) return {};
+    return stale_pods(rotation.settled, api());
   }
 
   /// They are not the user's workloads, and with an old CA bundle they would miss every new

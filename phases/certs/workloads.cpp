@@ -17,6 +17,10 @@ namespace {
 
 using Reason = std::optional<std::string>;
 
+std::string pod_title(const Json& pod) {
+  return string_in(pod, "/metadata/namespace") + "/" + string_in(pod, "/metadata/name");
+}
+
 bool is_stale(const Json& pod, const std::string& since) {
   const auto phase = string_in(pod, "/status/phase"), started = string_in(pod, "/status/startTime");
   if (phase == "Succeeded" || phase == "Failed" || started.empty() || started >= since)
@@ -29,7 +33,7 @@ bool is_stale(const Json& pod, const std::string& since) {
 
 /// The pods of one controller.
 struct Workload {
-  std::vector<Json> stale;
+  std::optional<Json> stale;  ///< the first that has to restart
   int ready = 0;
   std::string name, terminating;
   std::string path;  ///< of its controller, if that has a number of replicas
@@ -55,7 +59,7 @@ int expected_ready(const Workload& first, const Client& api) {
 
 std::map<std::string, Workload> workloads(const std::string& since, const Client& api) {
   std::map<std::string, Workload> by_uid;
-  for (const auto& pod : api.list("/api/v1/pods"))
+  api.for_each("/api/v1/pods", [&](const Json& pod) {
     for (const auto& owner : list_in(pod, "/metadata/ownerReferences")) {
       if (value_in(owner, "/controller") != true) continue;
       auto& workload = by_uid[string_in(owner, "/uid")];
@@ -65,8 +69,9 @@ std::map<std::string, Workload> workloads(const std::string& since, const Client
         workload.terminating = pod_title(pod);
       else if (readiness(pod).ready || string_in(pod, "/status/phase") == "Succeeded")
         ++workload.ready;
-      if (is_stale(pod, since)) workload.stale.push_back(pod);
+      if (is_stale(pod, since) && !workload.stale) workload.stale = pod;
     }
+  });
   return by_uid;
 }
 
@@ -76,7 +81,7 @@ bool is_builtin_addon(const Json& pod) {
 }
 
 bool is_kube_proxy(const Workload& workload) {
-  return PodSummary(workload.stale.front()).workload == kKubeProxy;
+  return PodSummary(*workload.stale).workload == kKubeProxy;
 }
 
 void restart_together(const std::map<std::string, Workload>& before, const std::string& since,
@@ -92,10 +97,10 @@ void restart_together(const std::map<std::string, Workload>& before, const std::
         else if (workload.ready < first.ready && workload.ready < expected_ready(first, api))
           waiting =
               fmt::format("{} has {} of {} pods ready", first.name, workload.ready, first.ready);
-        else if (workload.stale.empty())
+        else if (!workload.stale)
           continue;
-        else if (const auto refused = evict(workload.stale.front(), api))
-          waiting = pod_title(workload.stale.front()) + ": " + *refused;
+        else if (const auto refused = evict(*workload.stale, api))
+          waiting = pod_title(*workload.stale) + ": " + *refused;
         else
           evicted = true;
       }
@@ -105,14 +110,12 @@ void restart_together(const std::map<std::string, Workload>& before, const std::
 
 }  // namespace
 
-std::string pod_title(const Json& pod) {
-  return string_in(pod, "/metadata/namespace") + "/" + string_in(pod, "/metadata/name");
-}
-
-std::vector<Json> stale_pods(const std::string& since, const Client& api) {
-  auto pods = api.list("/api/v1/pods");
-  std::erase_if(pods, [&](const Json& pod) { return !is_stale(pod, since); });
-  return pods;
+std::vector<std::string> stale_pods(const std::string& since, const Client& api) {
+  std::vector<std::string> titles;
+  api.for_each("/api/v1/pods", [&](const Json& pod) {
+    if (is_stale(pod, since)) titles.push_back(pod_title(pod));
+  });
+  return titles;
 }
 
 void restart_stale_pods(const std::string& since, Millis limit, Client& api, const Clock& clock,
@@ -120,7 +123,7 @@ void restart_stale_pods(const std::string& since, Millis limit, Client& api, con
   auto before = workloads(since, api);
   std::erase_if(before, [scope](const auto& entry) {
     const auto& stale = entry.second.stale;
-    return stale.empty() || (scope != RestartScope::all && !is_builtin_addon(stale.front()));
+    return !stale || (scope != RestartScope::all && !is_builtin_addon(*stale));
   });
   // A node's Services follow no pod while its kube-proxy restarts, so no other pod stops meanwhile.
   auto proxy = before;

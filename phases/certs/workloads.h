@@ -7,11 +7,8 @@
 namespace kcluster {
 
 /// Running pods that got a service account token and the CA bundle before `since` (RFC 3339, UTC):
-/// their processes may never read either again.
-std::vector<Json> stale_pods(const std::string& since, const Client& api);
-
-/// "namespace/name"
-std::string pod_title(const Json& pod);
+/// their processes may never read either again. Returns each as "namespace/name".
+std::vector<std::string> stale_pods(const std::string& since, const Client& api);
 
 enum class RestartScope { all, kube_proxy_and_coredns };
 

@@ -30,9 +30,12 @@ bool must_wait(const Json& object, const Client& api) {
 /// A network's own pods use the host's network; the others only wait for them.
 std::vector<Finding> troubled_network_pods(const Client& api, const LogTail& logs, Time now) {
   constexpr std::size_t kMost = 5;
+  std::vector<Json> pods;
+  api.for_each("/api/v1/pods", [&](const Json& pod) {
+    if (value_in(pod, "/spec/hostNetwork") == true) pods.push_back(pod);
+  });
   std::vector<Finding> found;
-  for (const auto& pod : api.list("/api/v1/pods")) {
-    if (value_in(pod, "/spec/hostNetwork") != true) continue;
+  for (const auto& pod : pods) {
     const auto finding = is_network_agent(pod) || !pod_trouble(pod).empty()
                              ? network_pod_finding(pod, api, logs, now)
                              : std::nullopt;

@@ -175,15 +175,15 @@ std::vector<std::string> pods_on_earlier_network(const Json& daemon_set, const C
   const bool is_calico = string_in(daemon_set, "/metadata/name") == "calico-node";
   const auto installed = string_in(daemon_set, "/metadata/creationTimestamp");
   std::vector<std::string> found;
-  for (const auto& pod : api.list("/api/v1/pods?fieldSelector=status.phase%3DRunning")) {
+  api.for_each("/api/v1/pods?fieldSelector=status.phase%3DRunning", [&](const Json& pod) {
     if (value_in(pod, "/spec/hostNetwork") == true || string_in(pod, "/status/podIP").empty())
-      continue;
+      return;
     const auto started = string_in(pod, "/status/containerStatuses/0/state/running/startedAt");
     if (is_calico ? !value_in(pod, "/metadata/annotations").contains(kCalicoAddressAnnotation)
                   : !started.empty() && started < installed)
       found.push_back(string_in(pod, "/metadata/namespace") + "/" +
                       string_in(pod, "/metadata/name"));
-  }
+  });
   return found;
 }
 
