@@ -1,16 +1,24 @@
 """What scripts/release signs, with empty packages. tests/packages/release_test.py installs a real release."""
 
+import functools
+import http.server
 import os
 import re
 import shutil
 import subprocess
 import tempfile
+import threading
 import unittest
 from pathlib import Path
 
 from packages.made import ROOT, ask, packages
 
 OURS, OTHER = "kcluster tests", "somebody else"
+
+
+class QuietHandler(http.server.SimpleHTTPRequestHandler):
+    def log_message(self, *_):
+        pass
 
 
 class ReleaseTest(unittest.TestCase):
@@ -25,8 +33,17 @@ class ReleaseTest(unittest.TestCase):
         self.scratch = Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.site = self.scratch / "the site"
 
-    def release(self, key=OURS, source=None):
+    def serve_site(self):
+        """Returns its address."""
+        server = http.server.HTTPServer(("127.0.0.1", 0), functools.partial(QuietHandler, directory=self.site))
+        threading.Thread(target=server.serve_forever, args=(0.01,)).start()
+        self.addCleanup(server.server_close)
+        self.addCleanup(server.shutdown)
+        return f"http://127.0.0.1:{server.server_port}"
+
+    def release(self, key=OURS, source=None, url=""):
         words = [ROOT / "scripts/release", "--key", key, "--packages", source or packages(), self.site]
+        words += ["--url", url] if url else []
         return subprocess.run(words, capture_output=True, text=True, env=self.variables)
 
     def released(self, **changes):

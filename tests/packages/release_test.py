@@ -41,6 +41,14 @@ class Release(ReleaseTest):
         said = in_fresh_root(self, script + "kcluster version -o short; dpkg-query -W kcluster", self.site)
         self.assertEqual(said.split(), [f"v{self.version}", "kcluster", self.build])
 
+    def test_the_installer_takes_the_package_and_can_be_repeated(self):
+        url = self.serve_site()
+        self.released(url=f"{url}/{self.version}")
+        offline = "rm -f /etc/apt/sources.list /etc/apt/sources.list.d/*; export no_proxy='*'"
+        line = f"curl -fsSL {url}/install.sh | sh >/dev/null"
+        said = in_fresh_root(self, f"{offline}\n{line}\n{line}\ndpkg-query -W kcluster", self.site)
+        self.assertEqual(said.split(), ["kcluster", self.build])
+
     def test_apt_refuses_a_package_that_was_replaced(self):
         self.released()
         (other,) = self.packages_of("0.1.0").glob("*.deb")
