@@ -1,5 +1,5 @@
 # -DKCLUSTER_FUZZ=ON with clang: each tests/fuzz/NAME.cpp becomes fuzz_NAME, a libFuzzer program over the
-# rooms that its row names. Without the option the unit tests replay the corpora.
+# modules that its row names. Without the option the unit tests replay the corpora.
 option(KCLUSTER_FUZZ "Build the fuzzers (clang's libFuzzer)" OFF)
 
 function(fuzzer name)

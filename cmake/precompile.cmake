@@ -5,7 +5,7 @@ option(KCLUSTER_PRECOMPILE "Parse the libraries' headers once" ON)
 set(OFTEN_READ <algorithm> <chrono> <functional> <map> <memory> <mutex> <optional> <span> <string> <vector>
   <fmt/format.h> <nlohmann/json.hpp>)
 # Unoptimized, clang can also compile the common templates once, which saves another quarter. That code and the
-# room base need each other, which only lld resolves.
+# module base need each other, which only lld resolves.
 if(KCLUSTER_LLD)
   # No absolute path, or ccache would not serve another clone.
   list(APPEND OFTEN_READ <array> <charconv> <filesystem> <stop_token> <cmake/common_templates.h>)

@@ -19,7 +19,7 @@ if(KCLUSTER_SANITIZE)
   target_compile_options(settings INTERFACE -fsanitize=address,undefined -fno-sanitize-recover=undefined
     -fno-omit-frame-pointer)
   target_link_options(settings INTERFACE -fsanitize=address,undefined)
-  # These find wrong casts and are a third of the compiling, so only rooms that cast have them: see
+  # These find wrong casts and are a third of the compiling, so only modules that cast have them: see
   # check_casts(). ASan finds a use of null everywhere.
   target_compile_options(settings INTERFACE
     $<$<NOT:$<BOOL:$<TARGET_PROPERTY:CHECK_CASTS>>>:-fno-sanitize=alignment,null,object-size,vptr>)
@@ -33,7 +33,7 @@ endif()
 # Collecting garbage takes an eighth of the compiler's time; up to this many kB it does not, and few files get there.
 target_compile_options(settings INTERFACE $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=600000>)
 
-# check_casts(ROOM...): those that cast pointers or read binary formats.
+# check_casts(MODULE...): those that cast pointers or read binary formats.
 function(check_casts)
   set_target_properties(${ARGN} PROPERTIES CHECK_CASTS ON)
 endfunction()

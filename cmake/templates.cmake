@@ -1,4 +1,4 @@
-# compile_templates(ROOM): every file in templates/ becomes a string of that room, named as the file less ".yaml".
+# compile_templates(MODULE): every file in templates/ becomes a string of that module, named as the file less ".yaml".
 file(GLOB_RECURSE KCLUSTER_TEMPLATES CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/templates/*)
 # `kcluster apply` brings these to machines that have no package of kcluster.
 foreach(file scripts/setup-common.sh scripts/setup-container.sh scripts/setup-kubetools.sh
@@ -7,12 +7,12 @@ foreach(file scripts/setup-common.sh scripts/setup-container.sh scripts/setup-ku
   list(APPEND KCLUSTER_TEMPLATES ${CMAKE_SOURCE_DIR}/${file})
 endforeach()
 
-function(compile_templates room)
+function(compile_templates module)
   set(made ${CMAKE_BINARY_DIR}/generated/templates.cpp)
   set(script ${CMAKE_SOURCE_DIR}/scripts/embed.cmake)
   add_custom_command(OUTPUT ${made} DEPENDS ${KCLUSTER_TEMPLATES} ${script} VERBATIM
     COMMAND ${CMAKE_COMMAND} -DOUT=${made} "-DFILES=${KCLUSTER_TEMPLATES}" -P ${script})
-  target_sources(${room} PRIVATE ${made})
+  target_sources(${module} PRIVATE ${made})
 endfunction()
 
 compile_templates(manifest)

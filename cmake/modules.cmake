@@ -1,6 +1,6 @@
-# room(NAME FOLDER DEPENDS...): the .cpp files below the folder become the static library NAME; tests/unit/NAME
-# becomes the Catch2 program unit_NAME. A room without sources (headers only) is an interface library.
-# Templates (templates/) and protocol files (src/rpc/*.proto) are compiled into their rooms.
+# add_module(NAME FOLDER DEPENDS...): the .cpp files below the folder become the static library NAME; tests/unit/NAME
+# becomes the Catch2 program unit_NAME. A module without sources (headers only) is an interface library.
+# Templates (templates/) and protocol files (src/rpc/*.proto) are compiled into their modules.
 enable_testing()
 
 # add_cases(PROGRAM LABEL): each of its cases is a CTest test, once it is built.
@@ -25,8 +25,8 @@ function(compile_protos target folder)
   target_include_directories(${target} SYSTEM PUBLIC ${CMAKE_BINARY_DIR}/generated)
 endfunction()
 
-# compile_services(TARGET ROOM FOLDER): gRPC's servers of a room's protocol files, for tests that play one.
-function(compile_services target room folder)
+# compile_services(TARGET MODULE FOLDER): gRPC's servers of a module's protocol files, for tests that play one.
+function(compile_services target module folder)
   file(GLOB protos CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/${folder}/*.proto)
   set(out ${CMAKE_BINARY_DIR}/generated/rpc)
   add_library(${target} STATIC)
@@ -37,10 +37,10 @@ function(compile_services target room folder)
         -I ${CMAKE_SOURCE_DIR}/${folder} ${proto})
     target_sources(${target} PRIVATE ${out}/${stem}.grpc.pb.cc ${out}/${stem}.grpc.pb.h)
   endforeach()
-  target_link_libraries(${target} PUBLIC ${room} ${PACKAGE_grpc})
+  target_link_libraries(${target} PUBLIC ${module} ${PACKAGE_grpc})
 endfunction()
 
-function(room name folder)
+function(add_module name folder)
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/${folder}/*.cpp)
   file(GLOB protos CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/${folder}/*.proto)
   list(FILTER sources EXCLUDE REGEX "/main\\.cpp$")
