@@ -33,8 +33,9 @@ void add_finding(const HealthFinding& finding, const Sighting& sighting, Time no
     entry.finding = finding;
   if (entry.told) entry.told = std::min(*entry.told, entry.finding.severity);
   entry.seen_by.insert(sighting.node);
-  if (is_untold(entry) && (sighting.is_maintenance || sighting.cordoned.contains(finding.node)))
-    entry.held = now;
+  entry.is_held =
+      is_untold(entry) && (sighting.is_maintenance || sighting.cordoned.contains(finding.node));
+  if (entry.is_held) entry.held = now;
 }
 
 /// The word of a control plane that is down or gone counts no more.
@@ -47,8 +48,8 @@ void drop_witnesses(bool is_seen, const Sighting& sighting, LedgerEntry& entry) 
 }
 
 bool is_due(const LedgerEntry& entry, Seconds delay, Time now) {
-  const bool is_held = entry.held == now || now - entry.held < delay;
-  return now - entry.since >= delay + (is_held ? kLongestHold : Seconds(0));
+  const bool waits = entry.is_held || now - entry.held < delay;
+  return now - entry.since >= delay + (waits ? kLongestHold : Seconds(0));
 }
 
 }  // namespace
@@ -79,7 +80,7 @@ News take_news(Seconds delay, Time now, Ledger& ledger) {
   });
   News news;
   for (auto& [key, entry] : ledger) {
-    if (has_new && is_untold(entry) && (entry.held != now || is_due(entry, delay, now))) {
+    if (has_new && is_untold(entry) && (!entry.is_held || is_due(entry, delay, now))) {
       news.found.push_back(entry.finding);
       entry.told = entry.finding.severity;
     }
@@ -105,7 +106,8 @@ Json ledger_json(const Ledger& ledger) {
                        {"since", rfc3339(entry.since)},
                        {"seenBy", entry.seen_by},
                        {"told", entry.told ? severity_name(*entry.told) : ""},
-                       {"held", rfc3339(entry.held)}});
+                       {"held", rfc3339(entry.held)},
+                       {"isHeld", entry.is_held}});
   return entries;
 }
 
@@ -118,6 +120,7 @@ Ledger ledger_in(const Json& entries) {
     if (const auto told = string_in(fields, "/told"); !told.empty())
       entry.told = told == "problem" ? Severity::problem : Severity::warning;
     entry.held = parse_time(string_in(fields, "/held")).value_or(Time());
+    entry.is_held = value_in(fields, "/isHeld") == true;
     ledger[entry.finding.key()] = std::move(entry);
   }
   return ledger;

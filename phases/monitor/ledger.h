@@ -16,6 +16,7 @@ struct LedgerEntry {
   std::set<std::string> seen_by = {};  ///< control planes; empty: it seems to be gone
   std::optional<HealthFinding::Severity> told = {};
   Time held{};  ///< when maintenance last kept it back
+  bool is_held = false;  ///< it was last seen during maintenance
 };
 
 /// By HealthFinding::key().

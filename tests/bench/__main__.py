@@ -31,6 +31,7 @@ from bench import (
     tunnel,
     upgrade,
     upgrade_path,
+    wide,
 )
 from bench.measure import HEADER, Case, binary_line, compare
 from kclab import host, progress
@@ -86,6 +87,8 @@ ENDS = {
     "maintenance-ha": maintenance.three_control_planes,
     "patch": maintenance.without_drains,
     "update": patch_day.good_update,
+    "wide": wide.every_command,
+    "large-objects": wide.large_objects,
 }
 
 # Groups of components that cases need beyond nodes of two versions.

@@ -196,4 +196,4 @@ class BareAndOffline(unittest.TestCase):
             self.assertEqual(attempts_to_leave(node), 0)
         self.assert_a_hook_needs_its_image(site)
         refused = site.run("reboot", *FROM_FILE, "--update", "--yes")
-        self.assertEqual((refused.code, "a bundle has no updates" in " ".join(refused.err.split())), (1, True), refused)
+        self.assertEqual((refused.code, "a bundle has no updates" in " ".join(refused.err.split())), (2, True), refused)

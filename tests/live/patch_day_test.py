@@ -3,7 +3,6 @@
 import json
 import re
 import shutil
-import signal
 import unittest
 from contextlib import contextmanager
 from pathlib import Path
@@ -291,7 +290,9 @@ class PatchDayFaults(OnPatchedCluster):
         self.assertRegex(warned, "front-proxy-client.crt.* expires in 20 days")
         wait("every machine to be off", 120, lambda: not any(node.leader() for node in self.site.nodes))
         self.control.up()
-        wait("the workers to be missed", 180, lambda: self.cluster.kubectl("get", "nodes").out.count("NotReady") == 2, 2)
+        wait(
+            "the workers to be missed", 180, lambda: self.cluster.kubectl("get", "nodes").out.count("NotReady") == 2, 2
+        )
         for node in self.site.nodes[1:]:
             node.up()
         self.site.forget_neighbours()
@@ -361,9 +362,14 @@ class PatchDayOfOne(SharedCluster):
     def test_after_ctrl_c_a_step_that_goes_on_is_not_called_failed(self):
         self.site.settings = "apiServer: {extraArgs: [{name: audit-log-maxage, value: '30'}]}"
         self.site.write()
-        struck = strike(self.site.laptop, EVENTS, at_phase("swap"), signal.SIGINT)
-        endings = [each["event"] for each in struck.events if not each.get("subject")]
-        self.assertEqual((struck.code, "failed" in endings, endings[-1]), (130, False, "interrupted"), struck)
+
+        def press_ctrl_c(event):
+            if at_phase("swap")(event):
+                sh(self.site.laptop, "pkill -INT -x 'kcluster|ssh'")  # as a terminal does
+
+        struck = strike(self.site.laptop, EVENTS, press_ctrl_c)
+        self.assertEqual((struck.code, struck.phases("failed")), (130, []), struck)
+        self.assertIn(f"goes on without this command: {CONTROL}", "".join(struck.words))
         wait("the step's end", 120, lambda: self.node.exec(["pgrep", "-f", "audit-log-maxage=30"]).ok, 1)
 
 

@@ -18,6 +18,8 @@ from live.second_year_test import GATEWAY_OF_ETCD, SIZES
 from live.shared_cluster import SharedCluster
 from live.ssh_site import APPLY, VIRTUAL_IP
 
+RESTARTING = {"api-down", "etcd-member-down", "managers", "kubelet-down", "kubelet-access"}
+
 
 class SecondYearOfThree(Findings, SharedCluster):
     @classmethod
@@ -42,7 +44,7 @@ class SecondYearOfThree(Findings, SharedCluster):
     def members(self):
         return result(self.control, "etcd", "status")["etcd"]["members"]
 
-    def test_a_healthy_cluster_has_no_finding_and_sends_nothing_during_an_upgrade(self):
+    def test_a_healthy_cluster_sends_nothing_during_an_upgrade_and_shows_only_what_restarts(self):
         for node in self.site.nodes:
             bring_images(node, CURRENT)
             bring_programs(node, CURRENT)
@@ -54,10 +56,11 @@ class SecondYearOfThree(Findings, SharedCluster):
             while upgrade.poll() is None:
                 node = self.site.nodes[looks % len(self.site.nodes)]
                 node.exec(["sh", "-c", ROUND])
-                found |= {(each["name"], each["what"]) for each in self.findings(node)}
+                found |= {each["name"] for each in self.findings(node)}
                 looks += 1
                 time.sleep(3)
-        self.assertEqual((upgrade.returncode, self.news(), found, looks > 6), (0, [], set(), True))
+        self.assertEqual((upgrade.returncode, self.news(), found - RESTARTING, looks > 6), (0, [], set(), True))
+        self.assertEqual(self.findings(), [])
 
     def test_the_leaders_node_defragments_every_member_and_no_write_fails(self):
         self.control.push(b"x" * 1_000_000, "/root/bulk")

@@ -6,6 +6,7 @@
 #include <fstream>
 #include <iterator>
 
+#include "cli/machines/board.h"
 #include "cli/terminal.h"
 #include "tests/support/temp_folder.h"
 
@@ -14,19 +15,14 @@ namespace {
 
 enum class Then { end, await_output, print_result };
 
-/// What comes on stderr for these events.
-std::string shown(Progress progress, const std::vector<Event>& events, Then then = Then::end) {
+std::string stderr_of(const std::function<void()>& work) {
   clear_live_line();
   const TempFolder temp;
   const auto path = (temp.path() / "stderr").string();
   std::fflush(stderr);
   const int before = ::dup(STDERR_FILENO);
   REQUIRE(std::freopen(path.c_str(), "w", stderr));
-  const auto sink = progress_renderer(progress, 0, PhaseLines::brief);
-  for (const auto& event : events) sink(event);
-  if (then == Then::print_result) print_text("result\n", stderr);
-  for (int i = 0; then == Then::await_output && i < 3000 && std::ftell(stderr) == 0; ++i)
-    ::usleep(100'000);
+  work();
   std::fflush(stderr);
   ::dup2(before, STDERR_FILENO);
   ::close(before);
@@ -34,11 +30,35 @@ std::string shown(Progress progress, const std::vector<Event>& events, Then then
   return {std::istreambuf_iterator<char>(stream), {}};
 }
 
+/// What comes on stderr for these events.
+std::string shown(Progress progress, const std::vector<Event>& events, Then then = Then::end) {
+  Tell sink;  // outlives the capture, because a live line is cleared at its end
+  return stderr_of([&] {
+    sink = progress_renderer(progress, 0, PhaseLines::brief);
+    for (const auto& event : events) sink(event);
+    if (then == Then::print_result) print_text("result\n", stderr);
+    for (int i = 0; then == Then::await_output && i < 3000 && std::ftell(stderr) == 0; ++i)
+      ::usleep(100'000);
+  });
+}
+
 const std::vector<Event> kPulls{{Event::Kind::amount, "images", "pulling a", 0, 2},
                                 {Event::Kind::amount, "images", "pulled a, 3 s", 1, 2},
                                 {Event::Kind::amount, "images", "pulling b", 1, 2}};
 
 }  // namespace
+
+TEST_CASE("after Ctrl-C, a machine's action that ends is not called failed") {
+  const bool is_interrupted = GENERATE(false, true);
+  const auto lines = stderr_of([&] {
+    std::stop_source interrupt;
+    Board board(Progress::lines, 0, interrupt.get_token());
+    board.show("cp1", {{"event", "began"}, {"text", "upgrade"}});
+    if (is_interrupted) interrupt.request_stop();
+    board.show("cp1", {{"event", "failed"}, {"text", "upgrade"}});
+  });
+  CHECK_THAT(lines, Catch::Contains(is_interrupted ? "cp1: no longer watched" : "cp1: failed"));
+}
 
 TEST_CASE("in a pipe every image has a line when its pull begins and when it ends") {
   CHECK(shown(Progress::lines, kPulls) ==

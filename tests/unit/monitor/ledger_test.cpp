@@ -102,6 +102,18 @@ TEST_CASE("maintenance keeps a finding back, but not for more than an hour") {
   CHECK(monitors.messages == Texts{"+not-ready"});
 }
 
+TEST_CASE("what one control plane saw during maintenance is not sent until it is seen again") {
+  Monitors monitors;
+  monitors.cluster.is_maintenance = true;
+  monitors.round("b", {kBackup});
+  monitors.cluster.is_maintenance = false;
+  monitors.now += 10min;
+  monitors.round("a", {});
+  CHECK(monitors.messages.empty());
+  monitors.round("b", {kBackup});
+  CHECK(monitors.messages == Texts{"+backup-failing"});
+}
+
 TEST_CASE("a round in which not everything has responded calls nothing gone") {
   Monitors monitors;
   monitors.pass(10min, {kQuota});
