@@ -243,4 +243,21 @@ TEST_CASE("an undelete reads each kind, not each object, and creates a plain obj
   CHECK(cluster->sent().size() == backup.size());
 }
 
+TEST_CASE("a volume is set to Retain if its claim or its namespace is being deleted") {
+  const std::string going = "deletionTimestamp: '2027-01-01T00:00:00Z'";
+  const auto [claim_goes, space_goes] =
+      GENERATE(table<bool, bool>({{true, false}, {false, true}, {false, false}}));
+  const auto http = std::make_shared<MemoryHttp>();
+  const auto volume =
+      saved_as("PersistentVolume", "disk", "spec: {persistentVolumeReclaimPolicy: Delete}");
+  for (const auto& each : {volume, saved_as("Namespace", "shop", "", space_goes ? going : ""),
+                           saved_as("PersistentVolumeClaim", "data", "spec: {volumeName: disk}",
+                                    claim_goes ? going : "")})
+    http->put(each.path(), each.object);
+  Client api(http);
+  retain_endangered_volumes({.space = "shop"}, api, {});
+  CHECK(string_in(*http->object(volume.path()), "/spec/persistentVolumeReclaimPolicy") ==
+        (claim_goes || space_goes ? "Retain" : "Delete"));
+}
+
 }  // namespace kcluster
