@@ -154,7 +154,9 @@ class Recovery(Guide, Recovering):
         self.lose(*self.site.machines)
         self.site.document["endpoint"] = {"virtualIP": "192.168.1.11"}
         self.assertIn("to bring that cluster back instead", self.site.run(*APPLY, "--dry-run").err)
-        self.site.drive(*RESTORE)
+        # The kubeconfig follows only the file that it was saved with to a new address.
+        self.type("laptop", f"sed -i s/{VIRTUAL_IP}/192.168.1.11/ cluster.yaml")
+        self.type("laptop", "kcluster etcd restore --file cluster.yaml --yes")
         self.assertEqual(self.site.data(), backed_up)
         self.assert_whole()
 
