@@ -68,7 +68,7 @@ void ChangeRecorder::add(const EtcdEvent& event) {
   }
   change.size = static_cast<std::uint32_t>(event.stored.size());
   batch_.changes.push_back(std::move(change));
-  batch_.entries += event.stored;
+  if (entries_ == Entries::kept) batch_.entries += event.stored;
 }
 
 ChangeBatch ChangeRecorder::take() {

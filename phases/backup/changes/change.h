@@ -32,8 +32,11 @@ struct ChangeBatch {
 /// etcd records no times, so those come from the control plane's renewals, every 2 to 10 s.
 class ChangeRecorder {
  public:
+  enum class Entries { kept, dropped };
+
   /// All events are from before `now`.
-  explicit ChangeRecorder(Time now) : now_(now) {}
+  explicit ChangeRecorder(Time now, Entries entries = Entries::kept)
+      : now_(now), entries_(entries) {}
 
   void add(const EtcdEvent& event);
   std::size_t bytes() const { return batch_.entries.size(); }
@@ -46,6 +49,7 @@ class ChangeRecorder {
   void note_renewal(std::string_view lease);
 
   Time now_, last_time_ = {};
+  Entries entries_;
   std::optional<Time> first_time_;
   ChangeBatch batch_;
   std::size_t timed_ = 0;  ///< so many of the batch's changes have their time

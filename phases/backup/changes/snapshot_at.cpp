@@ -148,7 +148,7 @@ Frame history_in(const FileBytes& snapshot, Digest digest, Time taken) {
   const auto report = examine_snapshot(snapshot, digest);
   require_sound(report, "of the backup");
   const auto compacted = std::max<std::int64_t>(report.contents.compacted, 0);
-  ChangeRecorder recorder(taken);
+  ChangeRecorder recorder(taken, ChangeRecorder::Entries::dropped);
   std::unordered_map<std::string, std::string> previous;  // of the keys that have a history
   const auto database = opened_database(snapshot, report.size);
   const auto walk = [&](const auto& visit) {

@@ -154,7 +154,7 @@ void join_old_changes(const std::string& backup, Time now, ChangeStore& store,
 
 Frame etcd_history(const EtcdNow& now) {
   for (std::int64_t from = 2;;) {  // Revision 1 has no event.
-    ChangeRecorder recorder(now.time);
+    ChangeRecorder recorder(now.time, ChangeRecorder::Entries::dropped);
     const auto compacted =
         now.etcd->watch(from, now.revision, [&](const EtcdEvent& event) { recorder.add(event); });
     if (compacted == 0)

@@ -8,15 +8,17 @@
 #include "phases/etcd/objects/relations.h"
 #include "pki/digest.h"
 #include "report/columns.h"
+#include "snapshot/bytes.h"
 
 namespace kcluster {
 namespace {
 
 /// Marks a row. It is null for an object that a controller makes, which is never compared.
-constexpr const char* kComparedDigest = "kcluster.dev/comparedDigest";
+constexpr const char* kComparedDigest = "/digest";
 
+/// A number, because a text would take a tenth of a row's memory.
 Json compared_digest(const std::string& kind, const Json& object) {
-  return hex(sha256(compared_part(kind, object).dump()));
+  return number(sha256(compared_part(kind, object).dump()), 0, sizeof(std::uint64_t));
 }
 
 Json saved_digest(const SavedObject& saved) {
@@ -53,14 +55,17 @@ void hide_secret_values(Json& object) {
 
 }  // namespace
 
-void reduce_to_row(SavedObject& saved) {
+void reduce_to_row(SavedObject& saved, bool keeps_owners) {
   const auto& metadata = saved.object.at("metadata");
   Json row{{"apiVersion", saved.resource.api_version},
            {"kind", saved.resource.kind},
            {kComparedDigest, saved_digest(saved)}};
-  for (const auto* key :
-       {"name", "namespace", "uid", "ownerReferences", "creationTimestamp", "deletionTimestamp"})
-    if (metadata.contains(key)) row["metadata"][key] = metadata[key];
+  const auto keep = [&](std::initializer_list<const char*> keys) {
+    for (const auto* key : keys)
+      if (metadata.contains(key)) row["metadata"][key] = metadata[key];
+  };
+  keep({"name", "namespace", "creationTimestamp", "deletionTimestamp"});
+  if (keeps_owners) keep({"uid", "ownerReferences"});
   saved.object = std::move(row);
 }
 

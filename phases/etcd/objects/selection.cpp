@@ -132,7 +132,7 @@ class Selector {
     if (is_excluded(kind, saved)) return void(excluded_.insert(saved.uid()));
     indexes_[saved.uid()] = objects_.size();
     if (!selection_.with_related) saved.object["metadata"].erase("managedFields");
-    if (selection_.only_rows) reduce_to_row(saved);
+    if (selection_.only_rows) reduce_to_row(saved, !exclusions_.empty());
     objects_.push_back(std::move(saved));
   }
 

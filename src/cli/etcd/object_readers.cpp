@@ -67,11 +67,16 @@ std::vector<SavedObject> objects_on(Remote& remote, const Path& spool, const Wor
   auto words = selection_flags(selection);
   words.insert(words.end(), source.begin(), source.end());
   words.insert(words.end(), selection.words.begin(), selection.words.end());
-  auto saved = require_json(saved_on(remote, spool, words, sink), "the backup's objects");
-  if (saved.is_object())
-    throw NotInBackup(string_in(saved, "/missing"), string_in(saved, "/remedy"));
+  const auto lines = saved_on(remote, spool, words, sink);
   std::vector<SavedObject> objects;
-  for (auto& each : saved) objects.push_back(saved_object_from(std::move(each)));
+  for (std::size_t begin = 0, end = 0; begin < lines.size(); begin = end + 1) {
+    end = std::min(lines.find('\n', begin), lines.size());
+    auto each =
+        require_json(std::string_view(lines).substr(begin, end - begin), "the backup's objects");
+    if (each.contains("missing"))
+      throw NotInBackup(string_in(each, "/missing"), string_in(each, "/remedy"));
+    objects.push_back(saved_object_from(std::move(each)));
+  }
   return objects;
 }
 
@@ -99,18 +104,19 @@ ObjectReaders readers_on(Remote& remote, const ObjectsOptions& options, const Ba
   return {history, from_etcd, from_backup, [&] { return choice; }};
 }
 
-Json objects_for_driver(const ObjectsOptions& options, const ObjectsAccess& access) {
+/// A line of JSON for each object, so that neither side has them all in memory twice.
+std::string objects_for_driver(const ObjectsOptions& options, const ObjectsAccess& access) {
   const auto& readers = access.readers;
   try {
-    Json all = Json::array();
+    std::string lines;
     for (const auto& each :
          options.etcd_revision > 0
              ? readers.from_etcd(options.etcd_revision)
              : objects_of_backup(options.copy.backup, false, readers, access.runner).objects)
-      all.push_back(saved_object_json(each));
-    return all;
+      lines += saved_object_json(each).dump() + "\n";
+    return lines;
   } catch (const NotInBackup& missing) {
-    return {{"missing", missing.what()}, {"remedy", missing.remedy}};
+    return Json{{"missing", missing.what()}, {"remedy", missing.remedy}}.dump();
   }
 }
 
@@ -143,7 +149,7 @@ void save_for_driver(const ObjectsOptions& options, const ObjectsAccess& access)
     const auto history = access.readers.etcd_history();
     bytes = frame_bytes(history.header, {history.changes, ""}, nullptr);
   } else {
-    bytes = objects_for_driver(options, access).dump();
+    bytes = objects_for_driver(options, access);
   }
   access.runner.ports_for_tools().files.write(options.saved_as, bytes, {0600, Secrecy::secret});
 }

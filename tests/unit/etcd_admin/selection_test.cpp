@@ -107,6 +107,9 @@ TEST_CASE("a definition brings its resources, and those bring what they owned an
                   "Order shop/first", "Secret shop/login"};
   selection.excluded = {"configmap/child"};
   CHECK(selected_titles(selection, copy) == expected);
+  CHECK_FALSE(
+      selected_titles({.space = "shop", .only_rows = true, .excluded = {"configmap/child"}}, copy)
+          .contains("ConfigMap shop/grandchild"));
   selection.excluded = {"configmap/chlid"};
   CHECK_THROWS_WITH(selected_titles(selection, copy), Catch::Contains("names none"));
   selection.excluded = {};
@@ -155,7 +158,7 @@ TEST_CASE("a table keeps no contents of the objects, and still shows which have 
   cluster.add(maps, "edited", edited);
   const auto rows = select_objects({.space = "shop", .only_rows = true}, copy.client, {});
   const auto whole = select_objects({"shop"}, copy.client, {});
-  for (const auto& row : rows) CHECK(row.object.dump().size() < 500);
+  for (const auto& row : rows) CHECK(row.object.dump().size() < 250);
   CHECK(objects_result({rows}, nullptr, false).words ==
         objects_result({whole}, nullptr, false).words);
   const Json changes{{"ConfigMap shop/edited", "changed"}, {"ConfigMap shop/gone", "deleted"}};
