@@ -29,12 +29,13 @@ constexpr std::uint64_t kProgram = 400 << 20;  // bytes, with a margin
 constexpr Millis kFirstAnswer = std::chrono::minutes(3), kReady = Seconds(30),
                  kCopyPatience = std::chrono::minutes(3);
 
-/// $0 is the room, and $1 the server's user ID. The first process of its PID namespace stays root,
-/// and so dies with kcluster, and all with it. Kubernetes' own build needs no libraries; any other
-/// gets the node's. The server may run its program, but not read it. The kernel then closes its
-/// /proc/PID/root and its memory even to processes with the same user ID.
+/// $0 is the room, $1 the server's user ID, and $2 its limit of memory. The first process of its
+/// PID namespace stays root, and so dies with kcluster, and all with it. Kubernetes' own build
+/// needs no libraries; any other gets the node's. The server may run its program, but not read it.
+/// The kernel then closes its /proc/PID/root and its memory even to processes with the same user
+/// ID.
 constexpr const char* kStart = R"(read -r pid rest </proc/self/stat; echo "$pid" >"$0/pid"
-id=$1; shift; ip link set lo up || exit 126
+id=$1; export GOMEMLIMIT=$2; shift 2; ip link set lo up || exit 126
 { ls /lib*/ld-linux*.so.?; ldd "$0/root/kube-apiserver" | grep -o ' /[^ ]*'; } 2>/dev/null |
   sort -u | xargs -r cp -L --parents -t "$0/root"
 ln -f "$0/client.sock" "$0/root/etcd.sock" && chown -hR "$id:$id" "$0/root" &&
@@ -158,6 +159,7 @@ std::unique_ptr<Program> start_server(const ApiServerCopy& copy, const Secret& t
                                 "--net",   "--pid",       "--fork",         "--kill-child",
                                 "sh",      "-c",          kStart,           room.path()};
   argv.push_back(unused_user_id(files));
+  argv.push_back(go_memory_limit(files));
   argv.insert(argv.end(), command.begin(), command.end());
   return ports.system.start(argv);
 }

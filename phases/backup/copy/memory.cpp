@@ -40,6 +40,14 @@ void require_memory_for_copy(const Files& files, std::uint64_t database,
                 "use a control plane that has more, or free some", Exit::preflight);
 }
 
+std::string go_memory_limit(const Files& files) {
+  constexpr std::uint64_t kEtcdMemory = 100 << 20;
+  const auto available = available_memory(files);
+  if (!available) return "off";
+  const auto others = kMemoryReserve + kEtcdMemory;
+  return fmt::format("{}MiB", (std::max(*available, 2 * others) - others) >> 20);
+}
+
 void require_memory_reserve(const Files& files) {
   if (const auto available = available_memory(files); available && *available < kMemoryReserve)
     throw CopyStopped(

@@ -1,5 +1,6 @@
 #pragma once
 #include <cstdint>
+#include <string>
 
 #include "host/files.h"
 
@@ -10,6 +11,9 @@ namespace kcluster {
 /// for a database of that many bytes and CustomResourceDefinitions.
 void require_memory_for_copy(const Files& files, std::uint64_t database = 0,
                              std::uint64_t definitions = 0);
+
+/// The GOMEMLIMIT of the copy's API server. Without one, its garbage grows as large as its data.
+std::string go_memory_limit(const Files& files);
 
 /// That estimate cannot know what a command will read and keep. Throws CopyStopped once the node's
 /// memory is nearly used up, before the kernel has to reclaim it from other programs.

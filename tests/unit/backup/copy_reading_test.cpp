@@ -82,6 +82,7 @@ TEST_CASE("a copy needs more memory for each definition") {
   CHECK_NOTHROW(require_memory_for_copy(files, 20 << 20, 20));
   CHECK_THROWS_WITH(require_memory_for_copy(files, 20 << 20, 200),
                     Catch::Contains("needs 1120 MB"));
+  CHECK(go_memory_limit(files) == "750MiB");
 }
 
 TEST_CASE("a copy gets the files that its flags and their files name, and no key of a CA") {
