@@ -38,7 +38,9 @@ class Reader {
       auto piece = read(kHead);
       if (!wants(name, piece)) return;
       require_small(archive_entry_size(entry));  // a sparse file takes no room in a tar
-      for (std::int64_t size = 0; !piece.empty(); piece = read(kPiece)) {
+      // The pieces grow, because a large buffer would be most of the work for a small file.
+      for (std::int64_t size = 0; !piece.empty();
+           piece = read(std::min(2 * piece.size(), kPiece))) {
         require_small(size += std::ssize(piece));
         take(piece);
       }

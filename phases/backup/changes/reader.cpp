@@ -109,7 +109,8 @@ void ChangeReader::read_entries(std::span<const EntryPlace> places,
       const std::span own(places.begin(),
                           std::ranges::upper_bound(places, frame, {}, &EntryPlace::frame));
       const auto size = std::size_t{own.back().offset} + own.back().size;
-      begun.push_back({own, std::async(std::launch::async, &Frame::entries, read_again(frame), size)});
+      begun.push_back(
+          {own, std::async(std::launch::async, &Frame::entries, read_again(frame), size)});
       places = places.subspan(own.size());
       continue;
     }
