@@ -87,6 +87,7 @@ ENDS = {
     "maintenance-ha": maintenance.three_control_planes,
     "patch": maintenance.without_drains,
     "update": patch_day.good_update,
+    "update-bound": patch_day.bound,
     "wide": wide.every_command,
     "large-objects": wide.large_objects,
 }

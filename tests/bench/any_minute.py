@@ -48,8 +48,9 @@ def _counted(data):
 def _frame(header, moment):
     """One minute, as docs/formats.md describes it. It also makes one new object."""
     index, entries = [], []
+    created = random.Random(header["from"]).randint(header["from"], header["to"])
     for revision in range(header["from"], header["to"] + 1):
-        key = b"/registry/bench/%d" % (revision % OBJECTS if revision % 600 else revision + OBJECTS)
+        key = b"/registry/bench/%d" % (revision + OBJECTS if revision == created else revision % OBJECTS)
         entries.append(_entry(key, revision))
         index.append(struct.pack("<qqqBII", revision, 0, int(moment.timestamp()), 0, len(entries[-1]), len(key)) + key)
     text = json.dumps(header | {"time": moment.strftime("%Y-%m-%dT%H:%M:%SZ")}).encode()

@@ -19,23 +19,46 @@ PACKAGES = 20
 UPDATES = {"update": "library", "update-boot": "lab-microcode"}
 
 
-def _by_script(site):
-    def ssh(node, command):
-        return site.laptop.exec(["ssh", f"ubuntu@{node.address}", "sudo", "sh", "-c", shlex.quote(command)])
+def _ssh(site, node, command):
+    return site.laptop.exec(["ssh", f"ubuntu@{node.address}", "sudo", "sh", "-c", shlex.quote(command)])
 
-    def is_back(node, before):
-        boot = ssh(node, f"cat {BOOT_ID}").out.strip()
+
+def _reboot(site, node):
+    """Returns once the node is Ready."""
+
+    def is_back():
+        boot = _ssh(site, node, f"cat {BOOT_ID}").out.strip()
         seen = site.cluster.kubectl("get", "node", node.name, "-o", "jsonpath={.status.nodeInfo.bootID}").out
         return boot not in ("", before) and seen == boot
 
+    before = node.read(BOOT_ID).decode().strip()
+    _ssh(site, node, "systemctl reboot")
+    wait("its boot", 120, lambda: node.leader() and is_back(), 0.5)
+    site.cluster.kubectl("wait", f"node/{node.name}", "--for=condition=Ready", "--timeout=120s").check()
+
+
+def _by_script(site):
     for node in reversed(site.nodes):
-        before = node.read(BOOT_ID).decode().strip()
         site.cluster.kubectl("drain", node.name, "--ignore-daemonsets").check()
-        ssh(node, "apt-get update && apt-get -y --with-new-pkgs upgrade").check()
-        ssh(node, "systemctl reboot")
-        wait("its boot", 120, lambda node=node, before=before: node.leader() and is_back(node, before), 0.5)
-        site.cluster.kubectl("wait", f"node/{node.name}", "--for=condition=Ready", "--timeout=120s").check()
+        _ssh(site, node, "apt-get update && apt-get -y --with-new-pkgs upgrade").check()
+        _reboot(site, node)
         site.cluster.kubectl("uncordon", node.name).check()
+
+
+def bound(_rounds):
+    """No update that reboots one machine at a time, and then sees a worker start a pod, can be faster."""
+    with fresh_lab() as lab:
+        site = ProtectedSite(lab, (CONTROL, *WORKERS[:2]))
+        site.apply("--skip-check")
+        web.bring(site.nodes[1])
+        began = time.monotonic()
+        for node in reversed(site.nodes):
+            _reboot(site, node)
+        booted = time.monotonic()
+        web.apply(site.cluster, workload("web", replicas=1, pod={"nodeName": site.nodes[1].name}))
+        site.cluster.kubectl("rollout", "status", "deployment/web", "--timeout=240s").check()
+        waited = time.monotonic() - booted
+    return f"update-bound: three reboots take {booted - began:.0f} s, and a worker starts a pod {waited:.0f} s later"
 
 
 def good_update(rounds):
