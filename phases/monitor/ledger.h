@@ -15,7 +15,7 @@ struct LedgerEntry {
   Time since{};                        ///< it has had this severity, or nobody has seen it
   std::set<std::string> seen_by = {};  ///< control planes; empty: it seems to be gone
   std::optional<HealthFinding::Severity> told = {};
-  Time held{};  ///< when maintenance last kept it back
+  Time held{};           ///< when maintenance last kept it back
   bool is_held = false;  ///< it was last seen during maintenance
 };
 

@@ -281,7 +281,9 @@ TEST_CASE("control planes that get a new version take one backup between them", 
     machine.files.make_dir("/etc/kubernetes/manifests", 0700);
     machine.files.write("/etc/kubernetes/manifests/kube-apiserver.yaml",
                         "spec: {containers: [{name: kube-apiserver, command: [kube-apiserver], "
-                        "image: 'kube-apiserver:" + version + "'}]}", {0600});
+                        "image: 'kube-apiserver:" +
+                            version + "'}]}",
+                        {0600});
     machine.clock.advance(kMinute);
     machine.run_timer(machine.files);
     return machine.names_in("").size() - 1;

@@ -131,7 +131,8 @@ TEST_CASE_METHOD(EditedNode, "an edit is not blamed while the component that it 
   CHECK(only_root().name == "api-down");
 }
 
-TEST_CASE_METHOD(EditedNode, "an edit is not blamed while the API server that it needs is starting") {
+TEST_CASE_METHOD(EditedNode,
+                 "an edit is not blamed while the API server that it needs is starting") {
   seen.changed = {
       {"/etc/kubernetes/manifests/kube-scheduler.yaml", "kube-scheduler", "", "- --v=2\n"}};
   seen.components[0].why = "connection refused";
