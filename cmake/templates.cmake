@@ -1,9 +1,9 @@
 # compile_templates(MODULE): every file in templates/ becomes a string of that module, named as the file less ".yaml".
 file(GLOB_RECURSE KCLUSTER_TEMPLATES CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/templates/*)
 # `kcluster apply` brings these to machines that have no package of kcluster.
-foreach(file scripts/setup-common.sh scripts/setup-container.sh scripts/setup-kubetools.sh
-             scripts/upgrade-runtime.sh scripts/update-packages.sh
-             scripts/bundle-packages.sh packaging/10-kcluster.conf)
+foreach(file scripts/node/setup-common.sh scripts/node/setup-container.sh scripts/node/setup-kubetools.sh
+             scripts/node/upgrade-runtime.sh scripts/node/update-packages.sh
+             scripts/node/bundle-packages.sh packaging/10-kcluster.conf)
   list(APPEND KCLUSTER_TEMPLATES ${CMAKE_SOURCE_DIR}/${file})
 endforeach()
 

@@ -56,8 +56,8 @@ $program completion bash > %{buildroot}%{_datadir}/bash-completion/completions/k
 $program completion zsh > %{buildroot}%{_datadir}/zsh/site-functions/_kcluster
 $program completion fish > %{buildroot}%{_datadir}/fish/vendor_completions.d/kcluster.fish
 install -d %{buildroot}%{_datadir}/kcluster
-install -p -m 0755 scripts/setup-container.sh scripts/setup-kubetools.sh scripts/upgrade-runtime.sh %{buildroot}%{_datadir}/kcluster
-install -p -m 0644 scripts/setup-common.sh packaging/alerts.yaml %{buildroot}%{_datadir}/kcluster
+install -p -m 0755 scripts/node/setup-container.sh scripts/node/setup-kubetools.sh scripts/node/upgrade-runtime.sh %{buildroot}%{_datadir}/kcluster
+install -p -m 0644 scripts/node/setup-common.sh packaging/alerts.yaml %{buildroot}%{_datadir}/kcluster
 
 %preun
 # The timers run a program that is about to be gone.

@@ -5,7 +5,7 @@
 #include "machines/transport/remote.h"
 #include "phases/reboot/plan/package_update.h"
 
-/// scripts/update-packages.sh on a machine. Each function throws the script's error.
+/// scripts/node/update-packages.sh on a machine. Each function throws the script's error.
 namespace kcluster {
 
 /// `versions` are "NAME=VERSION". A dry run changes nothing, not even apt's lists.

@@ -19,7 +19,7 @@ _SSH = ("openssh-server", "sudo", "libfaketime", "keepalived", "haproxy")
 # What the nodes' root has, and Debian's standard installation has not.
 _NOT_STANDARD = ("curl", "iptables", "ebtables", "conntrack", "socat", "ethtool", "runc", *rootfs.OWN_LIBRARIES)
 _RUST_TOOLS = ("sudo-rs", "rust-coreutils")
-_SETUP = tuple(REPOSITORY / "scripts" / name for name in ("setup-container.sh", "setup-common.sh"))
+_SETUP = tuple(REPOSITORY / "scripts/node" / name for name in ("setup-container.sh", "setup-common.sh"))
 _LAB = tuple(PACKAGE / "files/usr/local/lib" / name for name in ("lab-modules", "lab-runtime"))
 
 

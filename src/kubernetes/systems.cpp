@@ -7,7 +7,7 @@
 namespace kcluster {
 namespace {
 
-// require_system in scripts/setup-common.sh has the same releases.
+// require_system in scripts/node/setup-common.sh has the same releases.
 constexpr std::pair<std::string_view, const char*> kCodenames[] = {{"debian-12", "bookworm"},
                                                                    {"debian-13", "trixie"},
                                                                    {"ubuntu-22.04", "jammy"},

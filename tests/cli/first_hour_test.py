@@ -55,7 +55,7 @@ class Validate(RootTest):
                 self.assert_refused(file_with(keys), pattern)
 
     def test_no_sysctl_undoes_what_the_setup_script_sets(self):
-        script = (ROOT / "scripts/setup-container.sh").read_text()
+        script = (ROOT / "scripts/node/setup-container.sh").read_text()
         names = re.findall(r"(net\.[\w.-]+) = 1\b", script)
         self.assertGreaterEqual(len(names), 5)
         dual_stack = "networking: {podSubnet: '10.244.0.0/16,fd00:1::/56', serviceSubnet: '10.96.0.0/16,fd00:2::/112'}"

@@ -41,7 +41,7 @@ class Bundled(setup_test.InFreshRoot):
         repository.pack(served, "iptables", "9", {})
         repository.pack(served, "skopeo", "3.0", {}, "ethtool (>= 9:1)")
         repository.pack(served, "ethtool", "9:1", {})
-        shutil.copy(ROOT / "scripts/bundle-packages.sh", cls.given)
+        shutil.copy(ROOT / "scripts/node/bundle-packages.sh", cls.given)
         (cls.given / "bundle").mkdir()
         cls.add_to_bundle(served, "bundle/Packages")
         repository.pack(cls.given / "debian", "containerd", "1.6.20", {})

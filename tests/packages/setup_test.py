@@ -53,7 +53,7 @@ class InFreshRoot(unittest.TestCase):
         cls.given.chmod(0o755)  # apt downloads as another user
         (cls.given / "bin").mkdir()
         for name in SCRIPTS:
-            shutil.copy(ROOT / "scripts" / name, cls.given)
+            shutil.copy(ROOT / "scripts/node" / name, cls.given)
         for name in STUBS:
             shutil.copy(HERE / "stub.sh", cls.given / "bin" / name)
         web_server.certify(cls.given, HOSTS)

@@ -15,7 +15,7 @@ std::vector<std::string> setup_command(const MachinesFile& file, const std::stri
 std::vector<std::string> install_command(const std::vector<std::string>& packages,
                                          const std::string& directory);
 
-/// The package of setup_command() as a request to scripts/bundle-packages.sh.
+/// The package of setup_command() as a request to scripts/node/bundle-packages.sh.
 std::string package_request(const MachinesFile& file, const std::string& package);
 
 /// The file with another kubernetesVersion; "": its own.

@@ -65,7 +65,7 @@ HealthFindings held_package_findings(const std::string& node, const Files& files
         return file.find("-security") != std::string::npos;
       }))
     return {};
-  // runtime_packages in scripts/setup-common.sh has the same names.
+  // runtime_packages in scripts/node/setup-common.sh has the same names.
   const auto states = system.ask(
       {"dpkg-query", "--show", "--showformat=${db:Status-Want} ${Package}\\n", "containerd",
        "containerd.io", "cri-o", "runc", "crun", "kubernetes-cni", "containernetworking-plugins"});

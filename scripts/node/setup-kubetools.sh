@@ -19,7 +19,7 @@ Installs kubelet, kubectl and crictl from pkgs.k8s.io, or from the mirror that a
 On a node of a cluster it adds only iptables, and changes the version of the kubelet, and of kubectl if that is installed;
 swap and apt's sources stay as they are, and any system with apt will do. It can be run again at any time. kcluster comes
 as its own package."
-# shellcheck source=scripts/setup-common.sh
+# shellcheck source=scripts/node/setup-common.sh
 declare -F fail >/dev/null || . "$(dirname "$0")/setup-common.sh" # `kcluster apply` may send both as one text
 
 version=

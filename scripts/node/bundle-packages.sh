@@ -10,7 +10,7 @@
 #       cause, it prints "broken REASON" instead, and it fails if its holds or apt's settings are. It changes nothing.
 #
 # A request is a package's name, or kubelet:1.36.3, cri-o:1.36, or containerd:2.0 for at least that version.
-# shellcheck source=scripts/setup-common.sh
+# shellcheck source=scripts/node/setup-common.sh
 declare -F fail >/dev/null || . "$(dirname "$0")/setup-common.sh"
 
 mirrors=()

@@ -13,7 +13,7 @@ Changes the version of this machine's container runtime (as root). Drain the nod
 
 If the new runtime does not start, the previous one is installed again, from a copy in /var/lib/kcluster/runtime-upgrade.
 An interrupted run is continued by the same command. The exit code is 4 if the runtime is not from a package."
-# shellcheck source=scripts/setup-common.sh
+# shellcheck source=scripts/node/setup-common.sh
 declare -F fail >/dev/null || . "$(dirname "$0")/setup-common.sh" # `kcluster apply` may send both as one text
 
 runtime='' version='' mode=upgrade

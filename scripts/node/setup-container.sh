@@ -21,7 +21,7 @@ Prepares this machine to run Kubernetes containers (Ubuntu 22.04, 24.04 and 26.0
   --dry-run        say what would be done, change nothing
 
 It can be run again at any time and changes only what is missing."
-# shellcheck source=scripts/setup-common.sh
+# shellcheck source=scripts/node/setup-common.sh
 . "$(dirname "$0")/setup-common.sh"
 
 runtime=containerd from='' version='' sandbox='' ipv6=''

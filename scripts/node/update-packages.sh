@@ -9,7 +9,7 @@ One machine's part of \`kcluster reboot --update\` (as root).
   install   install what was prepared, without the network
   revert    go back to the packages and the configuration from before that; a new kernel stays
   finish    remove what was prepared"
-# shellcheck source=scripts/setup-common.sh
+# shellcheck source=scripts/node/setup-common.sh
 declare -F fail >/dev/null || . "$(dirname "$0")/setup-common.sh" # kcluster sends both as one text
 
 saved=/var/lib/kcluster/update
