@@ -54,12 +54,13 @@ install_tarball() { # PREFIX [as_root]
   tar -xzf "$file" -C "$work"
   said=$("$work/$name/kcluster" version 2>&1) ||
     fail "the program does not run here: $said" 'install the libraries that it names, and run it again'
-  program=$1/bin/kcluster
-  [ -L "$program" ] || [ ! -e "$program" ] ||
+  # Every version has the same place, because the timers of a node name it.
+  program=$1/bin/kcluster target=../lib/kcluster/kcluster
+  [ "$(readlink "$program")" = $target ] || { [ ! -e "$program" ] && [ ! -L "$program" ]; } ||
     fail "$program exists, and is not from this installer" 'move it away, or choose another --prefix'
   ${2:-} mkdir -p "$1/lib/kcluster" "$1/bin"
-  ${2:-} tar -xzf "$file" --no-same-owner -C "$1/lib/kcluster"
-  ${2:-} ln -sfn "../lib/kcluster/$name/kcluster" "$program"
+  ${2:-} tar -xzf "$file" --no-same-owner --strip-components=1 -C "$1/lib/kcluster"
+  ${2:-} ln -sfn $target "$program"
 }
 
 # Nothing runs until the shell has read the last line, so a download that breaks off does nothing.

@@ -44,6 +44,7 @@ class Installer(ReleaseTest):
             self.assertEqual((done.returncode, self.installed_version()), (0, f"v{VERSION}"), done)
         self.publish("0.2.0")
         self.assertEqual((self.install().returncode, self.installed_version()), (0, "v0.2.0"))
+        self.assertEqual(os.listdir(self.prefix / "lib/kcluster"), ["kcluster"])
 
     def test_a_changed_download_is_refused(self):
         for tarball in self.files.glob("*.tar.gz"):
@@ -64,6 +65,8 @@ class Installer(ReleaseTest):
         own = self.prefix / "bin/kcluster"
         own.parent.mkdir(parents=True)
         own.write_text("mine")
+        self.assertIn("is not from this installer", self.install().stderr)
+        own.symlink_to(own.rename(self.scratch / "mine"))
         self.assertIn("is not from this installer", self.install().stderr)
         self.assertEqual(own.read_text(), "mine")
 
