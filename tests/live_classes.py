@@ -17,7 +17,7 @@ LabCommand Offline OfflineImages RevertOnThree SecondYearOfThree""".split()
 ALONE = ["ApplyTogether", "HighAvailability"]
 ON_REQUEST = ["LongLife", "LongLifeOfThree", "EightGigabytes"]  # hours, or 40 GB of disk
 # They install the package, or load other libraries into the program that users get.
-OPTIMIZED = "OwnMachines FirstScreen Debian13 Debian13Swapped CalicoRecipe OldestLibraries Cka".split()
+OPTIMIZED = "OwnMachines FirstScreen Debian13 Debian13Swapped CalicoRecipe OldestLibraries Cka FromImage".split()
 
 _LIVES = "ShortLife RestoresAndUndos RestoresAcrossCaRotations LifeOnAnyNetwork UndoAfterRollback LongLife".split()
 _TENANTS = [*_LIVES, *"LongLifeOfThree TwoSubnets FromKubeadm MaintenanceOfThree MaintenanceOfFive".split()]

@@ -298,8 +298,9 @@ const Login::Build& Login::build_for(const std::string& machine) {
   auto bytes = ports_.files.read(beside);
   if (!bytes)
     throw Error(fmt::format("it is {}, and this kcluster is built for {}", wanted, architecture),
-                fmt::format("install kcluster's package, which has both builds, or copy "
-                            "kcluster-{} from its tarball to {}",
+                fmt::format("install a package with both builds: a release's, or that of `sudo "
+                            "scripts/package` without --native; or copy kcluster-{} from such a "
+                            "tarball to {}",
                             wanted, beside.string()));
   const auto digest = hex(sha256(*bytes));
   return builds_[machine] = {std::move(*bytes), digest};
