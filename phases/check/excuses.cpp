@@ -60,9 +60,13 @@ std::optional<Finding> isolating_policy(const Json& labels, const Client& api) {
 }
 
 bool may_be_allowed_otherwise(const Json& labels, const Client& api) {
-  for (const auto* path : {"/apis/crd.projectcalico.org/v1/globalnetworkpolicies",
-                           "/apis/crd.projectcalico.org/v1/namespaces/kube-system/networkpolicies",
-                           "/apis/cilium.io/v2/ciliumclusterwidenetworkpolicies",
+  // Beside the first group, the second is an aggregated API, which may be down.
+  const std::string calico = api.knows("crd.projectcalico.org/v1", "GlobalNetworkPolicy")
+                                 ? "/apis/crd.projectcalico.org/v1"
+                                 : "/apis/projectcalico.org/v3";
+  for (const auto* path : {"/globalnetworkpolicies", "/namespaces/kube-system/networkpolicies"})
+    if (!api.list(calico + path).empty()) return true;
+  for (const auto* path : {"/apis/cilium.io/v2/ciliumclusterwidenetworkpolicies",
                            "/apis/cilium.io/v2/namespaces/kube-system/ciliumnetworkpolicies",
                            "/apis/policy.networking.k8s.io/v1alpha1/adminnetworkpolicies",
                            "/apis/policy.networking.k8s.io/v1alpha2/clusternetworkpolicies"})

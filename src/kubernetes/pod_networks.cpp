@@ -67,6 +67,12 @@ constexpr NetworkRelease kCalicos[] = {
     calico("v3.32.1", 34, 36, "f18e073794207d372606bc3ea6f8fd73972f86d6828f4ba666dfe0d4aa8ab07f",
            "4fb598a7fce1ad1f8bbfb9004f5efcdb835082e92e06323cb7b8ce60260ed891",
            "192f8b2d934ef24b62e86b7e1a6e1762d1c8af26a916f78057bc13fa5ed60f71"),
+    calico("v3.32.4", 34, 36, "f0b81283d3900bce30ffb9fb9ff068e2c9f72da66ae6ba50411271637b8d852f",
+           "4fb598a7fce1ad1f8bbfb9004f5efcdb835082e92e06323cb7b8ce60260ed891",
+           "fdbd28647e516b895e36c4360467593e9b3d730e3fce1a855d203a0b8d9a281c"),
+    calico("v3.33.1", 35, 37, "45b60c303e2f00c94bf742fe198a83c435157cd7be3e064cae153afae6d54694",
+           "4fb598a7fce1ad1f8bbfb9004f5efcdb835082e92e06323cb7b8ce60260ed891",
+           "bf24f4d32cbbfe2f8c418e88bcbe5699917c5aaa2e91161747a186e0731a74ba"),
 };
 constexpr NetworkRelease kFlannels[] = {
     {"flannel",
@@ -98,6 +104,11 @@ constexpr NetworkRelease kAddons[] = {
      "metallb-system",
      {"metallb-native.yaml", "e5f7c268f114c446dc60aaad71b7cabf861f637743e033e354d7d48592807c6d"}},
 };
+
+/// From v3.33 on, most of Calico's programs share the image calico/calico.
+bool has_shared_image(const NetworkRelease& release) {
+  return Version::parse(release.version) >= Version{3, 33, 0};
+}
 
 }  // namespace
 
@@ -135,6 +146,10 @@ std::vector<std::string> NetworkRelease::operator_images() const {
       if (minor < 31) images.push_back(fmt::format("docker.io/calico/{}:{}", component, version));
     }
   };
+  if (has_shared_image(*this)) {
+    add({"calico", "node", "third-party-cni-plugins", "whisker"});
+    return images;
+  }
   add({"node", "cni", "typha", "kube-controllers", "apiserver", "csi", "node-driver-registrar",
        "pod2daemon-flexvol"});
   if (minor >= 30) add({"goldmane", "whisker", "whisker-backend"});
@@ -142,10 +157,13 @@ std::vector<std::string> NetworkRelease::operator_images() const {
 }
 
 std::vector<std::string> NetworkRelease::node_images() const {
+  if (network != "calico") return {};
+  const auto components = has_shared_image(*this)
+                              ? std::vector{"calico", "node", "third-party-cni-plugins"}
+                              : std::vector{"node", "cni", "typha", "pod2daemon-flexvol"};
   std::vector<std::string> images;
-  for (const auto* component : {"node", "cni", "typha", "pod2daemon-flexvol"})
-    if (network == "calico")
-      images.push_back(fmt::format("quay.io/calico/{}:{}", component, version));
+  for (const auto* component : components)
+    images.push_back(fmt::format("quay.io/calico/{}:{}", component, version));
   return images;
 }
 

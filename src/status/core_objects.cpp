@@ -123,8 +123,12 @@ bool has_other_proxy(const Client& api) {
     for (const auto* word :
          {"cilium", "kube-router", "antrea", "kube-ovn", "ovnkube", "kube-proxy-"})
       if (string_in(each, "/metadata/name").find(word) != std::string::npos) return true;
-  return value_in(object_or_null("/apis/crd.projectcalico.org/v1/felixconfigurations/default", api),
-                  "/spec/bpfEnabled") == true;
+  // A new Calico v3.33 stores its objects in the second group.
+  for (const std::string group : {"crd.projectcalico.org/v1", "projectcalico.org/v3"})
+    if (const auto felix = object_or_null("/apis/" + group + "/felixconfigurations/default", api);
+        !felix.is_null())
+      return value_in(felix, "/spec/bpfEnabled") == true;
+  return false;
 }
 
 /// Also if the add-on runs, but another tool has installed it with objects of its own.

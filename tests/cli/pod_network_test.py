@@ -85,7 +85,7 @@ class PodNetworkManifests(RootTest):
         (self.root / "calico").mkdir()
         with (self.root / "sound.yaml").open("a") as config:
             config.write("networking: {podSubnet: 100.77.0.0/16}\n")
-        for name, release in (("calico", "Calico v3.32.1"), ("flannel", "flannel v0.28.9")):
+        for name, release in (("calico:v3.32.1", "Calico v3.32.1"), ("flannel", "flannel v0.28.9")):
             done, asked = self.by_name(name)
             self.assertEqual((done.returncode, asked > 0), (0, True), done.stderr)
             self.assertIn(f"using {release}", done.stderr)

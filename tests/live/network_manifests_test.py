@@ -231,12 +231,12 @@ class NetworkByName(unittest.TestCase):
         return self.kubectl(f"get installation default -o jsonpath={{.spec.calicoNetwork.ipPools[0].{key}}}")
 
     def test_1_calico_is_installed_with_the_clusters_subnet_and_then_needs_no_download(self):
-        self.assertIn(f"{CONTROL}: install Calico v3.32.1", self.apply("calico", "--dry-run"))
+        self.assertIn(f"{CONTROL}: install Calico v3.32.1", self.apply("calico:v3.32.1", "--dry-run"))
         self.apply("none")
         self.control.push(ADDRESSES, "/etc/cni/net.d/10-calico.conflist")
         self.control.push(PUBLISHED / "calico-v3.32.1/operator-crds.yaml", "/root/crds.yaml")
         self.kubectl("create -f /root/crds.yaml")
-        self.assertEqual(self.apply("calico"), [f"{CONTROL}: install Calico v3.32.1"])
+        self.assertEqual(self.apply("calico:v3.32.1"), [f"{CONTROL}: install Calico v3.32.1"])
         self.assertEqual(self.pool("cidr"), "10.244.0.0/16")
         (self.internet.served / GITHUB).rename(self.internet.served / "away")
         self.addCleanup((self.internet.served / "away").rename, self.internet.served / GITHUB)

@@ -159,7 +159,7 @@ class CalicoRecipe(unittest.TestCase):
         for line in set_up:
             node.exec(["bash", "-c", line], b"y\n", 600).check()
         self.assertEqual(sh(node, "which crio containerd kubelet crictl || true").count("\n"), 3)
-        stopped = node.exec(["bash", "-c", init], timeout=600)
+        stopped = node.exec(["bash", "-c", f"{init}:v3.32.1"], timeout=600)  # whose manifests are at hand
         self.assertIn("using Calico v3.32.1", stopped.err)
         expected = ["CRI"] if is_unified() else ["SystemVerification", "CRI"]
         self.assertEqual(re.findall(r"\[ERROR\] (\w+):", stopped.err), expected, stopped.err)

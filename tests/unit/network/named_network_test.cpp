@@ -49,7 +49,9 @@ TEST_CASE_METHOD(ClusterWithNetwork, "a name takes the newest release that fits 
   CHECK(choose("calico", 29).release->version == "v3.29.7");
   CHECK(choose("calico", 31).release->version == "v3.30.7");
   CHECK(choose("calico", 33).release->version == "v3.31.7");
-  CHECK(choose("calico", 37).release->version == "v3.32.1");
+  CHECK(choose("calico", 34).release->version == "v3.32.4");
+  CHECK(choose("calico", 37).release->version == "v3.33.1");
+  CHECK(choose("calico", 37).release->node_images().front() == "quay.io/calico/calico:v3.33.1");
   CHECK(choose("calico:3.31.7").release->version == "v3.31.7");
   CHECK(file_names(choose("calico")) ==
         std::vector<std::string>{"tigera-operator.yaml", "custom-resources.yaml"});
@@ -83,7 +85,7 @@ TEST_CASE_METHOD(ClusterWithNetwork, "a move is done only once the pods run the 
   CHECK_THROWS_WITH(await(), Catch::Contains("still has v3.30.7"));
   run("calico-system", "calico-node", image, 0);
   CHECK_THROWS(await());
-  CHECK(choose("calico:" + std::string(releases_of("calico").back().version)).release);
+  CHECK(choose("calico:" + std::string(releases_of("calico").back().version), 37).release);
   run("calico-system", "calico-node", image);
   CHECK_NOTHROW(await());
 }
