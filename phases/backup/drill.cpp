@@ -12,6 +12,7 @@
 #include "phases/backup/drill_room.h"
 #include "snapshot/key_entries.h"
 #include "snapshot/restore.h"
+#include "phases/backup/copy/memory.h"
 
 namespace kcluster {
 namespace {
@@ -47,9 +48,11 @@ void make_data(const DrillPlan& plan, const FileBytes& snapshot, const DrillRoom
   seen.file.keys -= unnamed;
 }
 
-std::vector<std::string> etcd_argv(const std::string& binary, const std::vector<std::string>& flags, const DrillRoom& room, unsigned uid) {
+std::vector<std::string> etcd_argv(const std::string& binary, const std::vector<std::string>& flags, const DrillRoom& room, const Ports& ports) {
   std::vector<std::string> made{"setpriv", "--reset-env", "--no-new-privs"};
-  if (uid == 0) made.push_back("--bounding-set=-all");
+  if (ports.system.facts().uid == 0) made.push_back("--bounding-set=-all");
+  const auto size = ports.files.look(room.data() / "member/snap/db").value_or(Stat()).size;
+  made.insert(made.end(), {"env", "GOMEMLIMIT=" + etcd_memory_limit(size)});
   made.push_back(binary);
   made.insert(made.end(), flags.begin(), flags.end());
   const std::vector<std::string> own{fmt::format("--name={}", kName),
@@ -128,7 +131,7 @@ void require_etcd_running(Program& etcd, const DrillRoom& room, const Files& fil
 std::unique_ptr<Program> start_drill_etcd(const std::string& binary,
                                           const std::vector<std::string>& flags,
                                           const DrillRoom& room, const Ports& ports) {
-  auto program = ports.system.start(etcd_argv(binary, flags, room, ports.system.facts().uid));
+  auto program = ports.system.start(etcd_argv(binary, flags, room, ports));
   await_etcd(*program, *etcd_in(room, ports), room, ports);
   return program;
 }

@@ -14,7 +14,7 @@ namespace {
 
 // In bytes. A server with 200 definitions was measured at 460 MB more than one without.
 constexpr std::uint64_t kServerMemory = 600 << 20, kDefinitionMemory = 5 << 19,
-                        kMemoryReserve = 150 << 20;
+                        kMemoryReserve = 150 << 20, kEtcdMemory = 100 << 20;
 
 std::optional<std::uint64_t> available_memory(const Files& files) {
   constexpr std::string_view kField = "MemAvailable:";
@@ -41,11 +41,15 @@ void require_memory_for_copy(const Files& files, std::uint64_t database,
 }
 
 std::string go_memory_limit(const Files& files) {
-  constexpr std::uint64_t kEtcdMemory = 100 << 20;
   const auto available = available_memory(files);
   if (!available) return "off";
   const auto others = kMemoryReserve + kEtcdMemory;
   return fmt::format("{}MiB", (std::max(*available, 2 * others) - others) >> 20);
+}
+
+std::string etcd_memory_limit(std::uint64_t database) {
+  constexpr std::uint64_t kShareOfIndex = 4;  // of a database with only small objects
+  return fmt::format("{}MiB", (kEtcdMemory + database / kShareOfIndex) >> 20);
 }
 
 void require_memory_reserve(const Files& files) {

@@ -43,18 +43,25 @@ std::optional<std::int64_t> revision_in_history(const PointInTime& moment, const
   return later == history.changes.end() ? header.to : later->revision - 1;
 }
 
-void note_time(const KeyChange& change, std::map<StoredKey, ChangeTimes>& times) {
-  const auto found = times.find(StoredKey::parse(change.key));
-  if (found == times.end()) return;
-  auto& time = change.begins_deletion ? found->second.deleted : found->second.written;
+void note_time(const KeyChange& change, ChangeTimes& times) {
+  auto& time = change.begins_deletion ? times.deleted : times.written;
   if (change.begins_deletion || !change.is_deletion) time = change.time;
 }
 
 void add_later_times(const BackupFile* backup, const ObjectReaders& readers,
                      SelectedObjects& selected) {
-  for (const auto& each : selected.objects) selected.later[stored_key_of(each)];
+  // Hashes, because the keys of 50,000 objects would take 12 MB. A collision only costs an entry.
+  const auto hash = [](const StoredKey& key) {
+    return std::hash<std::string>()(key.type + "/" + key.space + "/" + key.name);
+  };
+  std::vector<std::size_t> wanted;
+  for (const auto& each : selected.objects) wanted.push_back(hash(stored_key_of(each)));
+  std::ranges::sort(wanted);
   const auto note = [&](const KeyChange& change) {
-    if (change.time > selected.time) note_time(change, selected.later);
+    if (change.time <= selected.time) return;
+    if (const auto key = StoredKey::parse(change.key);
+        std::ranges::binary_search(wanted, hash(key)))
+      note_time(change, selected.later[key]);
   };
   if (backup != nullptr) backup->read_changes(note);
   if (const auto history = attempt(readers.etcd_history))
