@@ -63,6 +63,7 @@ ENDS = {
     "pull": live.pull,
     "large": large.cluster,
     "bound": live.bound,
+    "leaders-bound": live.leaders_bound,
     "join-bound": join.bound,
     "reset-bound": join.reset_bound,
     "many": join.many,

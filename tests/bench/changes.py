@@ -71,6 +71,12 @@ def _applied(site):
     site.run(*APPLY, "--skip-check").check()
 
 
+def _applied_without_defaults(site):
+    """The cluster that the script makes."""
+    site.document |= {"backup": {"enabled": False}, "encryptSecrets": False, "monitor": False}
+    _applied(site)
+
+
 def _create(control_planes, way):
     """Both have haproxy."""
     with fresh_lab() as lab:
@@ -107,10 +113,12 @@ def cpu_bounds(cpu):
 def apply(rounds):
     lines = []
     for count in (1, 3):
-        runs = [(*_create(count, _applied), _create(count, _typed)[0]) for _ in range(rounds)]
-        ours, cpu, theirs = zip(*runs, strict=True)
-        shown = line(f"apply {count}+2", "s", 0.35, {"kcluster": list(ours), "kubeadm": list(theirs)})
-        lines.append(f"{shown}  {cpu_bounds(cpu)}")
+        ways = (_applied_without_defaults, _applied, _typed)
+        plain, protected, typed = zip(*([_create(count, way) for way in ways] for _ in range(rounds)), strict=True)
+        for title, runs in ((f"apply {count}+2", plain), ("defaults", protected)):
+            ours, cpu = zip(*runs, strict=True)
+            shown = line(title, "s", 0.7, {"kcluster": list(ours), "kubeadm": [each[0] for each in typed]})
+            lines.append(f"{shown}  {cpu_bounds(cpu)}")
     return "\n".join(lines)
 
 

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import json
 import time
 from contextlib import ExitStack
+from datetime import datetime
 from functools import cache
 from statistics import median
 
@@ -106,6 +108,46 @@ def _until_ready(node: Node) -> float:
     while run(ask).out != "ok":
         time.sleep(ASK_SECONDS)
     return time.perf_counter() - began
+
+
+def _until_leading(node: Node, after_api: bool) -> float:
+    """Until both managers have renewed their new leases once, as init demands. With `after_api`, they only get their
+    manifests when the API is ready, and so never have to retry."""
+    manifests = "/etc/kubernetes/manifests"
+    managers = ("kube-controller-manager", "kube-scheduler")
+    names = " ".join(f"{name}.yaml" for name in managers)
+    if after_api:
+        node.exec(["sh", "-c", f"cd {manifests}; mv {names} /root"]).check()
+    began = time.perf_counter()
+    _until_ready(node)
+    if after_api:
+        node.exec(["sh", "-c", f"cd /root; mv {names} {manifests}"]).check()
+
+    def has_renewed(name: str) -> bool:
+        url = f"https://{node.address}:6443/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/{name}"
+        spec = json.loads(node.exec(["curl", "-sk", "--cert", "/root/admin.pem", url]).out or "{}").get("spec", {})
+        since, renewed = (datetime.fromisoformat(spec.get(key, "2000-01-01")) for key in ("acquireTime", "renewTime"))
+        return (renewed - since).total_seconds() >= 2
+
+    for name in managers:
+        wait(name, 60, lambda name=name: has_renewed(name), 0.2)
+    return time.perf_counter() - began
+
+
+def leaders_bound(rounds: int) -> str:
+    """From the kubelet's start, with every file already there, and without kcluster."""
+    lab, node = _fresh_node("kcluster")
+    try:
+        node.exec(["kcluster", "init", "--config", CONFIG]).check()
+        pem = "awk '/client-.*-data/ { print $2 }' /etc/kubernetes/super-admin.conf | base64 -d >/root/admin.pem"
+        node.exec(["sh", "-c", pem]).check()
+        taken: dict[bool, list[float]] = {False: [], True: []}
+        for after_api in [False, True] * rounds:
+            _stop_everything(node)
+            taken[after_api].append(_until_leading(node, after_api))
+        return f"until the managers lead: {median(taken[False]):.1f} s; started after the API: {median(taken[True]):.1f} s"
+    finally:
+        lab.down()
 
 
 @cache

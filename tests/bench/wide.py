@@ -109,6 +109,13 @@ def create_lost(site, scale):
     return time.monotonic() - began
 
 
+def logins(site):
+    """Seconds for ssh and sudo alone, on all machines at once."""
+    began = time.monotonic()
+    sh(site.laptop, "".join(f"ssh ubuntu@{node.address} sudo true & " for node in site.nodes) + "wait")
+    return time.monotonic() - began
+
+
 def _costs(site):
     """By command and place."""
     costs = {}
@@ -140,17 +147,20 @@ def every_command(_rounds):
     """One round, which takes a quarter of an hour."""
     with fresh_lab() as lab:
         site, first = lived_in_site(lab)
-        taken, by_kubectl = [], []
+        taken, by_kubectl, by_ssh = [], [], []
         for scale, copies in ((1, range(1, APPLICATIONS)), (10, range(APPLICATIONS, 10 * APPLICATIONS))):
             if scale > 1:
                 applications.define_kinds(site.cluster, range(KINDS, scale * KINDS))
             applications.add_copies(site.cluster, first, copies)
             applications.await_quiet(site.cluster.control)
             by_kubectl.append(f"{create_lost(site, scale):.1f}")
+            by_ssh.append(f"{logins(site):.1f}")
             taken.append(_costs(site))
     rows = [f"| `{name}` | {place} | {cost} | {taken[1][name, place]} |" for (name, place), cost in taken[0].items()]
     header = "| seconds, CPU seconds, MB, requests | where | usual | ten times |"
-    return "\n".join([header, *rows, f"| `kubectl create` of what is undeleted | node | {' | '.join(by_kubectl)} |"])
+    rows.append(f"| `kubectl create` of what is undeleted | node | {' | '.join(by_kubectl)} |")
+    rows.append(f"| the logins alone | file | {' | '.join(by_ssh)} |")
+    return "\n".join([header, *rows])
 
 
 def large_objects(_rounds):
@@ -163,6 +173,9 @@ def large_objects(_rounds):
             releases = [applications.helm_release("default", f"app{part}x{each}", 1_000_000) for each in range(20)]
             applications.create(site.cluster, releases)
         node, lines = site.cluster.control, []
+        real = "grep -h RssAnon /proc/$(pidof kube-apiserver)/status /proc/$(pidof etcd)/status"
+        held = sum(map(int, re.findall(r"\d+", sh(node, real))))
+        lines.append(f"the cluster's own API server and etcd, with these Secrets: {held / 1000:.0f} MB")
         sh(node, f"kcluster etcd backup {BACKUP}; cp /proc/meminfo /root; mount --bind /root/meminfo /proc/meminfo")
         for available in (8000, 900):  # MiB, as the node is told
             node.push(f"MemAvailable: {available << 10} kB\n".encode(), "/root/available")
