@@ -4,6 +4,7 @@
 
 #include "base/json_in.h"
 #include "host/rfc3339.h"
+#include "status/findings/credentials.h"
 
 namespace kcluster {
 namespace {
@@ -47,6 +48,11 @@ void drop_witnesses(bool is_seen, const Sighting& sighting, LedgerEntry& entry) 
   });
 }
 
+/// The cluster forgets a credential that has expired, which resolves nothing.
+bool has_lapsed(const HealthFinding& finding, Time now) {
+  return finding.name == kCredentialExpires && finding.due && *finding.due <= now;
+}
+
 bool is_due(const LedgerEntry& entry, Seconds delay, Time now) {
   const bool waits = entry.is_held || now - entry.held < delay;
   return now - entry.since >= delay + (waits ? kLongestHold : Seconds(0));
@@ -67,8 +73,10 @@ void enter_sighting(const Sighting& sighting, Time now, Ledger& ledger) {
     drop_witnesses(seen.contains(key), sighting, entry);
     if (entry.seen_by.empty()) entry.since = now;
   }
-  std::erase_if(ledger,
-                [](const auto& each) { return each.second.seen_by.empty() && !each.second.told; });
+  std::erase_if(ledger, [&](const auto& each) {
+    const auto& entry = each.second;
+    return entry.seen_by.empty() && (!entry.told || has_lapsed(entry.finding, now));
+  });
 }
 
 News take_news(Seconds delay, Time now, Ledger& ledger) {

@@ -14,6 +14,7 @@
 #include "kubernetes/ports.h"
 #include "node/cluster_objects.h"
 #include "phases/monitor/message.h"
+#include "phases/monitor/worker_report.h"
 #include "status/findings/all.h"
 #include "status/verdict.h"
 #include "workflow/node_lock.h"
@@ -84,6 +85,10 @@ class Notifier {
     for (const auto& node : status_.nodes) {
       seen.ready[node.name] = node.ready;
       if (node.cordoned) seen.cordoned.insert(node.name);
+      if (is_control_plane(node)) continue;
+      for (auto& each : reported_findings(node, now_))
+        if (std::ranges::count(seen.findings, each.key(), &HealthFinding::key) == 0)
+          seen.findings.push_back(std::move(each));
     }
     return seen;
   }

@@ -7,6 +7,7 @@
 #include "kubernetes/paths.h"
 #include "phases/monitor/notify.h"
 #include "phases/monitor/timer.h"
+#include "phases/monitor/worker_report.h"
 #include "status/findings/disk_space.h"
 #include "status/findings/etcd_space.h"
 #include "workflow/node_lock.h"
@@ -52,13 +53,18 @@ void defragment_if_unnoticed(const ClusterStatus& status, Ports& ports) {
 }  // namespace
 
 void run_monitor_round(const ClusterStatus& status, Ports& ports) {
-  if (!ports.files.look(paths::admin_conf) || status.node.empty())
+  const auto kubeconfig = monitor_kubeconfig(ports.files);
+  if (!ports.files.look(kubeconfig) || status.node.empty())
     throw Error("the monitor runs as root on a control plane", "kcluster status", Exit::usage);
   std::shared_ptr<Http> api;
   if (!status.endpoint.empty()) {
-    auto server = endpoint(read_kubeconfig(paths::admin_conf, ports.files));
+    auto server = endpoint(read_kubeconfig(kubeconfig, ports.files));
     server.url = status.endpoint;
     api = ports.http(server);
+  }
+  if (has_workers_monitor(ports.files)) {
+    if (api) publish_worker_report(status, ports.clock.now(), Client(api));
+    return;
   }
   const auto notified =
       attempt([&] { notify_of_news(status, stored_monitor_settings(ports.files), api, ports); });

@@ -13,6 +13,14 @@ Path settings_file() { return Path(paths::monitor) / "settings.json"; }
 
 }  // namespace
 
+bool has_workers_monitor(const Files& files) {
+  return attempt([&] { return stored_monitor_settings(files).is_worker; }).value.value_or(false);
+}
+
+Path monitor_kubeconfig(const Files& files) {
+  return has_workers_monitor(files) ? paths::kubelet_conf : paths::admin_conf;
+}
+
 MonitorSettings stored_monitor_settings(const Files& files) {
   return parse_monitor_settings(files.read(settings_file()).value_or("{}"));
 }
@@ -25,7 +33,7 @@ std::string installed_monitor(const Files& files) {
 
 void install_monitor_timer(const MonitorSettings& settings, Ports& ports) {
   const std::vector<std::string> command{ports.system.facts().program, "status", "--monitor"};
-  const bool notifies = settings.notifies();
+  const bool notifies = settings.notifies() || settings.is_worker;
   install_timer({monitor_timer, monitor_service(command),
                  fill_plain("monitor.timer", {{"interval", notifies ? "1min" : "1h"}}),
                  "schedule `kcluster status --monitor`"},

@@ -22,12 +22,7 @@ std::string text_for_file(const HealthFinding& finding, const MachinesFile& file
 }  // namespace
 
 Remedy trusted_remedy(Remedy remedy, const MachineSpec& machine) {
-  if (machine.control_plane) return remedy;
-  if (!remedy.command.empty()) remedy.node = machine.name;
-  if (const auto& words = remedy.with_file; words != "doctor" && words != "apply" &&
-                                            words != "certs recover" && words != "reboot --update")
-    remedy.with_file.clear();
-  return remedy;
+  return machine.control_plane ? remedy : remedy_of_worker(std::move(remedy), machine.name);
 }
 
 HealthFindings merged_findings(const std::map<std::string, Json>& statuses,

@@ -9,7 +9,7 @@
 
 namespace kcluster {
 
-/// A worker speaks only for itself: its command runs there, or is one of a few harmless ones.
+/// A control plane's as it is, and a worker's as remedy_of_worker() leaves it.
 Remedy trusted_remedy(Remedy remedy, const MachineSpec& machine);
 
 /// From what each machine's `status` has printed, by its name. A finding that several machines have

@@ -15,6 +15,7 @@
 #include "status/findings/units.h"
 #include "status/leftovers.h"
 #include "status/pending_restarts.h"
+#include "workflow/node_lock.h"
 
 namespace kcluster {
 namespace {
@@ -124,7 +125,14 @@ ClusterStatus observe_status(const std::string& kubeconfig, Millis timeout, cons
 
 ClusterStatus report_status(const std::string& kubeconfig, Millis timeout, NodeRows rows,
                             const ShowSoon& soon, Ports& ports) {
-  auto status = observe_status(kubeconfig, timeout, soon, ports);
+  // A command with -f judges its own steps, so it must see everything.
+  const auto command = ports.environment(kFleetRunVariable) ? "" : running_fleet_command(ports);
+  const auto show_soon = [&](ClusterStatus so_far) {
+    so_far.fleet_command = command;
+    if (soon.show) soon.show(so_far);
+  };
+  auto status = observe_status(kubeconfig, timeout, {show_soon, soon.after}, ports);
+  status.fleet_command = command;
   ports.report.results = cluster_status_results(status, ports.clock.now(), rows);
   std::set<std::string> leftovers;
   for (const auto& each : status.findings)

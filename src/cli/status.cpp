@@ -82,7 +82,7 @@ struct StatusOptions {
 /// Its own notes are no change of the node, so the runner is not told of them.
 void monitor_once(const StatusOptions& options, LocalRunner& runner) {
   auto ports = runner.ports_for_tools();
-  run_monitor_round(observe_status(paths::admin_conf, parse_timeout(options.timeout), {}, ports),
+  run_monitor_round(observe_status(monitor_kubeconfig(ports.files), parse_timeout(options.timeout), {}, ports),
                     ports);
 }
 

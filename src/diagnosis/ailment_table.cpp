@@ -445,6 +445,7 @@ const AilmentRow kAilments[] = {
     {"user-kubeconfig", "kubectl does not work for you", prove_user_kubeconfig, {"kubeconfig-expires"}},
     findings("kubeconfig-expires", "a copy of admin.conf expires", kRisk),
     {"no-user-kubeconfig", "kubectl is not set up for you", prove_no_user_kubeconfig, {}, kRisk},
+    findings("credential-expires", "somebody's kubeconfig expires", kRisk),
     findings("revoked-access", "a revoked credential has its rights again"),
     findings("backup-failing", "scheduled backups are failing"),
     findings("timer-failing", "a timer of kcluster's fails"),

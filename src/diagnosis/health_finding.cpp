@@ -32,6 +32,14 @@ HealthFinding health_finding(const std::string& name, const Finding& found) {
           {.advice = found.remedy}};
 }
 
+Remedy remedy_of_worker(Remedy remedy, const std::string& worker) {
+  if (!remedy.command.empty()) remedy.node = worker;
+  if (const auto& words = remedy.with_file; words != "doctor" && words != "apply" &&
+                                            words != "certs recover" && words != "reboot --update")
+    remedy.with_file.clear();
+  return remedy;
+}
+
 std::string remedy_text(const Remedy& remedy, const std::string& reader_node) {
   std::string command;
   if (!remedy.command.empty()) {

@@ -48,6 +48,9 @@ std::string due_text(Time due, Time now);
 /// For the result of a check that other commands share. Its remedy becomes the advice.
 HealthFinding health_finding(const std::string& name, const Finding& found);
 
+/// A worker speaks only for itself: its command runs there, or is one of a few harmless ones.
+Remedy remedy_of_worker(Remedy remedy, const std::string& worker);
+
 /// For a reader on that node; "": on none. The command stands in backquotes.
 std::string remedy_text(const Remedy& remedy, const std::string& reader_node);
 /// Its `what`, with its node if the reader could not tell.

@@ -33,6 +33,7 @@ struct NodeStatus {
   bool silent = false;  ///< its kubelet reports no more, so nothing is known of its pods either
   std::vector<std::string> pressures = {};  ///< "DiskPressure" and the like
   std::string hostname = {};                ///< its label kubernetes.io/hostname
+  std::string report = {};                  ///< of a worker's monitor, unchecked
 };
 
 /// A component of a control plane, or a node's kubelet.
@@ -90,6 +91,7 @@ struct ClusterStatus {
   FillHistory fill_history = {};
   std::vector<Removable> removables = {};  ///< only looked for if this node's disk is short
   bool has_monitor = false;
+  std::string fleet_command = {};  ///< the note of another's command with -f that is running
 };
 
 /// When what has arrived so far is shown.

@@ -31,6 +31,8 @@ NodeStatus node_status(const Json& node) {
   if (const auto* internal = of_type(list_in(node, "/status/addresses"), "InternalIP"))
     status.address = string_in(*internal, "/address");
   status.hostname = string_in(node, "/metadata/labels/kubernetes.io~1hostname");
+  if (const auto& notes = value_in(node, "/metadata/annotations"); notes.contains(kReportAnnotation))
+    status.report = string_in(notes[kReportAnnotation], "");
   for (const auto& condition : list_in(node, "/status/conditions"))
     if (const auto type = string_in(condition, "/type");
         type.ends_with("Pressure") && string_in(condition, "/status") == "True")

@@ -6,6 +6,9 @@
 
 namespace kcluster {
 
+/// On a worker's Node (phases/monitor/worker_report.h).
+inline constexpr const char* kReportAnnotation = "kcluster.dev/findings";
+
 NodeStatus node_status(const Json& node);
 /// Of a NodeList, by name; what the API server left out is empty.
 std::vector<NodeStatus> node_statuses(const Json& list);

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "status/findings/all.h"
+#include "status/findings/maintenance.h"
 
 namespace kcluster {
 namespace {
@@ -32,13 +33,16 @@ Reasons down(const ClusterStatus& status) {
 
 Reasons degraded(const ClusterStatus& status, Time now) {
   Reasons why;
-  for (const auto& each : findings_of_parts(status)) why.push_back(each.what);
+  for (const auto& each : findings_of_parts(status))
+    if (!is_maintenance(each, status)) why.push_back(each.what);
   std::ranges::move(problems_beyond_parts(status, now), std::back_inserter(why));
   return why;
 }
 
-Reasons unknown(const ClusterStatus& status) {
+Reasons unknown(const ClusterStatus& status, Time now) {
   Reasons why = status.late;
+  if (auto text = maintenance_text(status, now); !text.empty())
+    why.insert(why.begin(), std::move(text));
   for (const auto& each : status.components)
     if (each.late) why.push_back(each.name + " on " + each.node + ": " + each.why);
   if (status.etcd)
@@ -67,7 +71,8 @@ std::vector<std::string> etcd_faults(const ClusterStatus& status) {
 std::vector<std::string> problems_beyond_parts(const ClusterStatus& status, Time now) {
   Reasons why;
   for (const auto& each : findings_beyond_parts(status, now))
-    if (each.is_problem()) why.push_back(finding_text(each, status.node));
+    if (each.is_problem() && !is_maintenance(each, status))
+      why.push_back(finding_text(each, status.node));
   return why;
 }
 
@@ -75,7 +80,8 @@ ClusterVerdict judge(const ClusterStatus& status, Time now) {
   if (auto why = down(status); !why.empty()) return {ClusterHealth::down, std::move(why)};
   if (auto why = degraded(status, now); !why.empty())
     return {ClusterHealth::degraded, std::move(why)};
-  if (auto why = unknown(status); !why.empty()) return {ClusterHealth::unknown, std::move(why)};
+  if (auto why = unknown(status, now); !why.empty())
+    return {ClusterHealth::unknown, std::move(why)};
   return {};
 }
 

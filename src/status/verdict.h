@@ -7,7 +7,8 @@
 
 namespace kcluster {
 
-/// A cluster's health in one word. unknown: nothing is known to be wrong, but not all answered.
+/// A cluster's health in one word. unknown: nothing is known to be wrong, but not all answered,
+/// or a command with -f is restarting something.
 enum class ClusterHealth { healthy, unknown, degraded, down };
 
 struct ClusterVerdict {

@@ -57,7 +57,10 @@ class Findings:
         return json.loads(kcluster(node or self.control, "status", "-o", "json").out)["findings"]
 
     def news(self):
-        """After two rounds on each control plane."""
+        """After a round on each worker, and two on each control plane."""
+        for node in self.site.named("worker"):
+            if node.leader():
+                sh(node, ROUND)
         for node in self.site.named("control-plane"):
             if node.leader():
                 sh(node, f"{ROUND}; {ROUND}")

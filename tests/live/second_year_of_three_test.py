@@ -18,8 +18,6 @@ from live.second_year_test import GATEWAY_OF_ETCD, SIZES
 from live.shared_cluster import SharedCluster
 from live.ssh_site import APPLY, VIRTUAL_IP
 
-RESTARTING = {"api-down", "etcd-member-down", "managers", "kubelet-down", "kubelet-access"}
-
 
 class SecondYearOfThree(Findings, SharedCluster):
     @classmethod
@@ -44,22 +42,25 @@ class SecondYearOfThree(Findings, SharedCluster):
     def members(self):
         return result(self.control, "etcd", "status")["etcd"]["members"]
 
-    def test_a_healthy_cluster_sends_nothing_during_an_upgrade_and_shows_only_what_restarts(self):
+    def test_a_healthy_cluster_has_no_finding_during_an_upgrade_and_sends_nothing(self):
         for node in self.site.nodes:
             bring_images(node, CURRENT)
             bring_programs(node, CURRENT)
         self.site.version = CURRENT
         self.site.write()
-        found, looks = set(), 0
+        found, maintenance, looks = [], set(), 0
         argv = self.site.laptop.command(["kcluster", *APPLY])
         with subprocess.Popen(argv, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as upgrade:
             while upgrade.poll() is None:
                 node = self.site.nodes[looks % len(self.site.nodes)]
                 node.exec(["sh", "-c", ROUND])
-                found |= {each["name"] for each in self.findings(node)}
+                status = json.loads(kcluster(node, "status", "-o", "json").out)
+                found += status["findings"]
+                if status["maintenance"]:
+                    maintenance.add(status["health"]["state"])
                 looks += 1
                 time.sleep(3)
-        self.assertEqual((upgrade.returncode, self.news(), found - RESTARTING, looks > 6), (0, [], set(), True))
+        self.assertEqual((upgrade.returncode, self.news(), found, maintenance), (0, [], [], {"unknown"}))
         self.assertEqual(self.findings(), [])
 
     def test_the_leaders_node_defragments_every_member_and_no_write_fails(self):

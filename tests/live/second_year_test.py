@@ -48,8 +48,8 @@ class OnAgingCluster(Findings, SharedCluster):
         site.machines[CONTROL]["taints"] = []
         site.settings = f"etcd: {{local: {{extraArgs: [{{name: quota-backend-bytes, value: '{QUOTA}'}}]}}}}"
         cls.created = site.run(*APPLY, "--skip-check").check()
-        sh(site.nodes[0], ONLY_BY_HAND)
         for node in site.nodes:
+            sh(node, ONLY_BY_HAND)
             web.bring(node)
         wait("no finding", 120, lambda: not result(site.nodes[0], "status")["findings"], 1)
         cls.first_messages = cls.inbox.new_messages()
@@ -106,6 +106,15 @@ class Messages:
         self.assert_found("service-disabled", "the renewal timer is stopped and disabled", "warning")
         self.assertEqual(self.site.apply("--skip-check"), [f"{CONTROL}: enable and start the renewal timer"])
         self.assert_gone("the renewal timer")
+
+    def test_a_workers_own_finding_reaches_a_message_though_it_has_no_url(self):
+        self.assertEqual(sh(self.worker, f"grep -rl {TOKEN} /var/lib/kcluster /etc || true"), "")
+        sh(self.worker, "systemctl disable kubelet")
+        (line,) = re.findall("(?m)^warning: .*kubelet.*", self.site.run("status", *FROM_FILE).out)
+        (message,) = self.news()
+        self.assertRegex(message, f"(?m)^warning: .*{self.worker.name}.*kubelet.*` on {self.worker.name}")
+        self.paste(line)
+        self.assert_gone("kubelet")
 
 
 class Certificates:
@@ -190,6 +199,25 @@ class Certificates:
         self.assertIn("expires in 4 days", self.site.run(*APPLY, "--dry-run").check().err)
         self.paste(line)
         self.site.run("status", "--exit-code", *FROM_FILE).check()
+
+    def test_the_cluster_announces_the_end_of_the_laptops_credential(self):
+        own, stored = "/root/.kube/config", "/var/lib/kcluster/access.json"
+        self.site.laptop.push(self.short_lived(self.site.laptop.read(own)), own, "0600")
+        config = yaml.safe_load(self.site.laptop.read(own))
+        self.control.push(base64.b64decode(config["users"][0]["user"]["client-certificate-data"]), "/root/user.crt")
+        end = sh(self.control, 'date -u +%FT%TZ -d "$(openssl x509 -in /root/user.crt -noout -enddate | cut -d= -f2)"')
+        aged = json.loads(self.control.read(stored))
+        for each in aged["credentials"].values():
+            each |= {"issued": "2020-01-01T00:00:00Z", "expires": end.strip()}
+        self.control.push(json.dumps(aged).encode(), stored, "0600")
+        self.cluster.kubectl("-n", "kube-system", "delete", "configmap/kcluster-access").check()
+        (message,) = self.news()
+        self.assertRegex(message, "(?m)^warning: the kubeconfig of root@.* expires in 4 days.*`kcluster apply -f FILE`")
+        self.assertIn('finding{name="credential-expires"', kcluster(self.control, "status", "-o", "prometheus").out)
+        self.assertIn("credential-expires", kcluster(self.control, "doctor", "-o", "json").out)
+        (line,) = re.findall("(?m)^.*expires in 4 days.*", self.site.run("status", *FROM_FILE).out)
+        self.paste(line)
+        self.assert_gone("the kubeconfig of root@")
 
 
 class Space:
@@ -310,13 +338,16 @@ class SecondYearOutages(OnAgingCluster):
         sh(self.control, f"mount --bind -o ro {backups} {backups}; ! systemctl start kcluster-etcd-backup")
         sh(self.control, f"umount {backups}")
         self.assert_found("backup-failing", "the last scheduled backup failed.*ead-only")
+        found = set()
         argv = self.site.laptop.command(["kcluster", "reboot", *FROM_FILE, "--yes"])
         with subprocess.Popen(argv, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as reboot:
             while reboot.poll() is None:
                 if self.control.leader():
-                    self.control.exec(["sh", "-c", f"test -s /run/kcluster/apply.lock && {ROUND}"])
+                    look = f"{ROUND}; kcluster status -o json"
+                    seen = self.control.exec(["sh", "-c", f"test -s /run/kcluster/apply.lock && {{ {look}; }}"])
+                    found |= {each["name"] for each in json.loads(seen.out or "{}").get("findings", [])}
                 time.sleep(3)
-        self.assertEqual((reboot.returncode, self.inbox.new_messages()), (0, []))
+        self.assertEqual((reboot.returncode, self.inbox.new_messages(), found), (0, [], {"backup-failing"}))
         status = self.site.run("status", *FROM_FILE).out
         self.paste(re.search("(?m)^problem: .*backup failed.*ead-only.*", status)[0])
         self.assert_gone("backup failed")

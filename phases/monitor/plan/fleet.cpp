@@ -20,6 +20,7 @@ bool wants_monitor(const MachinesFile& file, const Survey& survey) {
 }
 
 std::string summary_of(const SeenMachine& machine, bool notifies, bool tests) {
+  if (!machine.spec.control_plane) return "report its findings to the control planes";
   if (notifies)
     return tests ? "set up notifications, and send a test message" : "set up notifications";
   return has_monitor(machine) ? "stop the notifications" : "schedule the monitor";
@@ -29,15 +30,15 @@ std::string summary_of(const SeenMachine& machine, bool notifies, bool tests) {
 
 FleetLane plan_monitor(const SeenMachine& machine, const MachinesFile& file, const Survey& survey) {
   const auto& name = machine.spec.name;
-  if (!machine.spec.control_plane) return {};
-  if (!wants_monitor(file, survey)) {
-    if (!has_monitor(machine)) return {};
+  const bool is_worker = !machine.spec.control_plane;
+  if (!wants_monitor(file, survey) || (is_worker && !monitor_settings(file).sends_messages())) {
+    if (machine.facts->monitor.empty()) return {};
     return {{.machine = name,
              .summary = "remove the monitor",
              .work = SetMonitor{{node_command::remove_monitor()}, ""},
              .is_optional = true}};
   }
-  const auto settings = monitor_settings(file);
+  const auto settings = is_worker ? MonitorSettings{.is_worker = true} : monitor_settings(file);
   const auto digest = settings_digest(settings);
   if (machine.facts->monitor == digest) return {};
   const bool tests = settings.notifies() && name == survey.leader;

@@ -30,6 +30,7 @@ MonitorSettings monitor_settings(const MachinesFile& file) {
 }
 
 Secret settings_text(const MonitorSettings& settings) {
+  if (settings.is_worker) return Secret(Json{{"isWorker", true}}.dump(2) + "\n");
   const Json fields{{"cluster", settings.cluster},
                     {"url", settings.url.reveal()},
                     {"heartbeat", settings.heartbeat.reveal()},
@@ -48,7 +49,8 @@ MonitorSettings parse_monitor_settings(const std::string& text) {
       Secret(string_in(fields, "/heartbeat")),
       string_in(fields, "/format"),
       Secret(string_in(fields, "/command")),
-      std::chrono::seconds(delay.is_number_unsigned() ? delay.get<std::uint32_t>() : 0)};
+      std::chrono::seconds(delay.is_number_unsigned() ? delay.get<std::uint32_t>() : 0),
+      value_in(fields, "/isWorker") == true};
   const auto is_valid = [](const Secret& url) { return url.empty() || is_web_url(url.reveal()); };
   if (!fields.is_object() || !is_valid(settings.url) || !is_valid(settings.heartbeat))
     throw Error("the monitor's settings are not valid", "write them again: kcluster apply -f FILE",

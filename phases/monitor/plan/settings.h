@@ -14,6 +14,7 @@ struct MonitorSettings {
   std::string format = {};  ///< "slack", "ntfy" or "json"
   Secret command = {};
   std::chrono::seconds delay{0};
+  bool is_worker = false;  ///< it has none of the others, and only reports to the control planes
 
   bool sends_messages() const { return !url.empty() || !command.empty(); }
   bool notifies() const { return sends_messages() || !heartbeat.empty(); }

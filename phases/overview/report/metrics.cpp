@@ -9,7 +9,7 @@
 #include "etcd/health.h"
 #include "report/etcd.h"
 #include "report/printable.h"
-#include "status/findings/all.h"
+#include "status/findings/maintenance.h"
 #include "status/verdict.h"
 
 namespace kcluster {
@@ -121,7 +121,7 @@ std::string metrics_text(const ClusterStatus& status, const NodeUpkeep& upkeep, 
                seconds_of(each.expires), label("file", each.file));
   if (status.etcd) add_etcd(*status.etcd, gauges);
   add_backups(status, upkeep, gauges);
-  add_findings(all_findings(status, now), gauges);
+  add_findings(lasting_findings(status, now), gauges);
   gauges.flag("command_unfinished",
               "Whether a command that changes this node is running or was interrupted.",
               upkeep.unfinished_command);

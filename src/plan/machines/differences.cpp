@@ -334,6 +334,7 @@ MachineFacts worker_facts(const MachineFacts& said) {
           .timers = said.timers,
           .has_bridge_parts = said.has_bridge_parts,
           .lacks_x86_64_v2 = said.lacks_x86_64_v2,
+          .monitor = said.monitor,
           .due_sources = said.due_sources};
 }
 

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "status/cluster_faults.h"
+#include "status/findings/credentials.h"
 #include "status/findings/etcd_space.h"
 #include "status/findings/node_certificates.h"
 #include "status/findings/node_conditions.h"
@@ -52,7 +53,9 @@ void drop_consequences(HealthFindings& found) {
   std::set<std::string> under_pressure;
   for (const auto& each : found)
     if (each.name == "pressure") under_pressure.insert(each.node);
+  const bool has_ca_fault = std::ranges::count(found, "ca-expires-soon", &HealthFinding::name) > 0;
   std::erase_if(found, [&](const HealthFinding& each) {
+    if (each.name == kCredentialExpires) return has_ca_fault;  // none outlasts the CA
     if (each.name == "disk-filling") return under_pressure.contains(each.node);
     if (each.name != "no-pods") return false;
     if (each.what.find("failed calling webhook") != std::string::npos) return has_webhook_fault;

@@ -6,11 +6,11 @@
 #include "kubernetes/paths.h"
 #include "kubernetes/services.h"
 #include "kubernetes/versions.h"
+#include "status/findings/credentials.h"
 #include "status/findings/disk_space.h"
 #include "status/findings/held_packages.h"
 #include "status/findings/node_certificates.h"
 #include "status/findings/requests.h"
-#include "status/findings/revoked_access.h"
 #include "status/findings/served_certificates.h"
 #include "status/findings/workloads.h"
 
@@ -70,8 +70,7 @@ Outlook::ClusterPart Outlook::look_at_objects(const StatusQuery& query, const Ap
     if (found.silence) part.late.push_back(what + found.why);
   };
   take("the workloads: ", attempt([&] { return workload_findings(seen.nodes, api, now); }));
-  take("the users' access: ",
-       attempt([&] { return revoked_access_findings(query.files, api, now); }));
+  take("the users' access: ", attempt([&] { return credential_findings(query.files, api, now); }));
   take("the webhooks' certificates: ", served.get());
   return part;
 }

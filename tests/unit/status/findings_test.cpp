@@ -4,8 +4,10 @@
 #include "host/memory_files.h"
 #include "kubernetes/paths.h"
 #include "status/findings/all.h"
+#include "status/findings/credentials.h"
 #include "status/findings/disk_space.h"
 #include "status/findings/etcd_space.h"
+#include "status/findings/maintenance.h"
 #include "status/timer_results.h"
 #include "status/verdict.h"
 
@@ -169,6 +171,39 @@ TEST_CASE("a timer's failure keeps its first time until a run succeeds") {
   CHECK_THAT(failure.error, Catch::StartsWith("second"));
   note_timer_result("kcluster-certs-renew", "", kNow + 48h, files);
   CHECK_FALSE(timer_failure("kcluster-certs-renew", files));
+}
+
+TEST_CASE("what a running command restarts is maintenance, and what it does not stays a finding") {
+  auto status = healthy();
+  status.components = {{.node = "cp", .name = "kube-scheduler", .why = "refused"}};
+  CHECK(judge(status, kNow).health == ClusterHealth::degraded);
+  CHECK(maintenance_text(status, kNow).empty());
+
+  status.fleet_command = "ann@laptop (apply) is running";
+  CHECK(lasting_findings(status, kNow).empty());
+  CHECK(judge(status, kNow).health == ClusterHealth::unknown);
+  CHECK(judge(status, kNow).why ==
+        Names{"ann@laptop (apply) is running; meanwhile kube-scheduler on cp: refused"});
+
+  status.certificates = {{"apiserver.crt", kNow + days(3)}};
+  CHECK(lasting_findings(status, kNow).size() == 1);
+  CHECK(judge(status, kNow).health == ClusterHealth::degraded);
+}
+
+TEST_CASE("only a person's newest credential counts, unless it is revoked or short-lived") {
+  AccessList list;
+  const auto add = [&](const char* id, const char* name, int age, int left) -> IssuedCredential& {
+    return list.credentials[id] = {id, name, true, kNow - days(age), kNow + days(left)};
+  };
+  add("a", "ann@laptop", 345, 20);
+  add("b", "bob@laptop", 345, 20);
+  add("c", "bob@laptop", 1, 364);
+  add("d", "eve@laptop", 345, 20).is_revoked = true;
+  add("e", "job@runner", 1, 1);
+  const auto found = expiring_credentials(list, kNow);
+  REQUIRE(found.size() == 1);
+  CHECK(found.front().subject == "ann@laptop");
+  CHECK(found.front().remedy.with_file == "apply");
 }
 
 }  // namespace kcluster
