@@ -27,7 +27,7 @@ class Schemas(unittest.TestCase):
             schemas.hold(["completion", "-o", "json"], "{}")
 
     def test_a_deprecated_field_needs_its_twin_also_in_a_shared_part(self) -> None:
-        finding = {"name": "Swap", "weight": "error", "what": "it is on", "remedy": "swapoff -a"}
+        finding = {"name": "Swap", "severity": "error", "what": "it is on", "remedy": "swapoff -a"}
         with self.assertRaisesRegex(AssertionError, "severity differs from weight"):
             schemas.hold(["preflight", "-o", "json"], json.dumps({"checks": [{"findings": [finding]}]}))
 

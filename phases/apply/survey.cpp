@@ -263,11 +263,23 @@ void fit_network_addon(MachinesFile& file, const Fleet& fleet, Survey& survey) {
     }
 }
 
+/// An earlier kcluster has bundled the release that was the newest then.
+void prefer_bundled_release(const MachinesFile& file, unsigned minor, PodNetwork& network) {
+  if (network.release == nullptr || !network.choice.release.empty() || !file.is_offline()) return;
+  auto candidate = network;
+  for (const auto& release : releases_of(network.choice.named)) {
+    candidate.release = &release;
+    if (release.oldest <= minor && unbundled(release_sources(candidate), file).empty())
+      network.release = &release;
+  }
+}
+
 /// A release is only downloaded when it is due, so a cluster that has its network needs no server.
 void prepare_network(MachinesFile& file, const Fleet& fleet, const Ports& here, Survey& survey) {
   auto& network = survey.network;
   const auto minor = minor_of_cluster(file, survey);
   if (!survey.exists && !network.choice.named.empty()) choose_release(network, {}, minor);
+  prefer_bundled_release(file, minor, network);
   if (network.release != nullptr && !unbundled(release_sources(network), file).empty()) return;
   download_release(network, minor, with_file_downloads(file, here));
   fit_network(network, file, fleet, survey);
@@ -368,7 +380,7 @@ void run_preflight(const MachinesFile& file, const Survey& survey, const SeenMac
       const bool is_in_use = survey.exists && name == "NetworkRanges";
       const auto remedy = is_in_use ? kRangeInUseRemedy : string_in(finding, "/remedy");
       const auto text = string_in(finding, "/what") + (remedy.empty() ? "" : "; " + remedy);
-      if (finding.at("weight") == "error" && !is_in_use && (spec.control_plane || name != "Disk"))
+      if (finding.at("severity") == "error" && !is_in_use && (spec.control_plane || name != "Disk"))
         faults += fmt::format("\n  {}: {}", name, text);
       else
         warn(name, text);

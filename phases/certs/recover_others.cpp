@@ -55,8 +55,7 @@ void tell_silent_nodes(Ports& ports) {
   for (const auto& one : nodes)
     list.push_back(
         {{"name", one.name}, {"command", one.control_plane ? "kcluster certs recover" : line}});
-  ports.report.results.push_back({"unresponsiveNodes", list, ""});
-  ports.report.results.push_back({"silentNodes", std::move(list), words_of(nodes, line)});
+  ports.report.results.push_back({"unresponsiveNodes", std::move(list), words_of(nodes, line)});
 }
 
 }  // namespace

@@ -10,16 +10,13 @@
 #include "kubernetes/readiness.h"
 #include "status/firewall.h"
 #include "workloads/kube_proxy.h"
+#include "workloads/pods.h"
 #include "workloads/redundancy.h"
 
 namespace kcluster {
 namespace {
 
 using Reason = std::optional<std::string>;
-
-std::string pod_title(const Json& pod) {
-  return string_in(pod, "/metadata/namespace") + "/" + string_in(pod, "/metadata/name");
-}
 
 bool is_stale(const Json& pod, const std::string& since) {
   const auto phase = string_in(pod, "/status/phase"), started = string_in(pod, "/status/startTime");
@@ -66,7 +63,7 @@ std::map<std::string, Workload> workloads(const std::string& since, const Client
       workload.name = string_in(pod, "/metadata/namespace") + "/" + string_in(owner, "/name");
       workload.path = scalable_path(pod, owner);
       if (!string_in(pod, "/metadata/deletionTimestamp").empty())
-        workload.terminating = pod_title(pod);
+        workload.terminating = PodSummary(pod).title();
       else if (readiness(pod).ready || string_in(pod, "/status/phase") == "Succeeded")
         ++workload.ready;
       if (is_stale(pod, since) && !workload.stale) workload.stale = pod;
@@ -100,7 +97,7 @@ void restart_together(const std::map<std::string, Workload>& before, const std::
         else if (!workload.stale)
           continue;
         else if (const auto refused = evict(*workload.stale, api))
-          waiting = pod_title(*workload.stale) + ": " + *refused;
+          waiting = PodSummary(*workload.stale).title() + ": " + *refused;
         else
           evicted = true;
       }
@@ -113,7 +110,7 @@ void restart_together(const std::map<std::string, Workload>& before, const std::
 std::vector<std::string> stale_pods(const std::string& since, const Client& api) {
   std::vector<std::string> titles;
   api.for_each("/api/v1/pods", [&](const Json& pod) {
-    if (is_stale(pod, since)) titles.push_back(pod_title(pod));
+    if (is_stale(pod, since)) titles.push_back(PodSummary(pod).title());
   });
   return titles;
 }

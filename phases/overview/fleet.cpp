@@ -22,6 +22,7 @@
 #include "report/history.h"
 #include "report/tokens.h"
 #include "report/wrap.h"
+#include "status/findings/credentials.h"
 
 namespace kcluster {
 namespace {
@@ -154,7 +155,7 @@ Rows status_rows(const MachineSpec& machine, const Json& own, const Json& cluste
     notes.push_back("holds " + string_in(own, "/virtualIP/address"));
   if (string_in(own, "/cluster/endpoint").empty()) notes.emplace_back("reaches no API server");
   for (const auto& component : list_in(own, "/components"))
-    if (string_in(component, "/node") == machine.name && value_in(component, "/well") != true)
+    if (string_in(component, "/node") == machine.name && value_in(component, "/healthy") != true)
       notes.push_back(string_in(component, "/name") + ": " + string_in(component, "/why"));
   for (const auto& leftover : list_in(own, "/leftovers"))
     notes.push_back("left over: " + string_in(leftover, ""));
@@ -206,8 +207,12 @@ HealthFindings with_this_computer(HealthFindings findings, const MachinesFile& f
     return each.remedy.with_file.starts_with("certs ");
   };
   if (std::ranges::none_of(findings, is_renewal))
-    std::ranges::move(findings_of_this_computer(file, fleet, runner.observed()),
-                      std::back_inserter(findings));
+    for (auto& own : findings_of_this_computer(file, fleet, runner.observed())) {
+      std::erase_if(findings, [&](const HealthFinding& each) {
+        return each.name == kCredentialExpires && each.due == own.due;
+      });
+      findings.push_back(std::move(own));
+    }
   std::ranges::stable_partition(findings, &HealthFinding::is_problem);
   return findings;
 }

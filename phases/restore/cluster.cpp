@@ -98,13 +98,10 @@ Result result_of(const EtcdRestorePlan& plan, const BuiltNote& built, const Sett
           {{"file", plan.file},
            {"revision", built.revision},
            {"previousDataDir", plan.old},
-           {"setAside", plan.old},
            {"objects", to_json(seen.objects)},
            {"nodesToRestart", seen.missing},
            {"unresponsiveNodes", seen.silent},
-           {"silentNodes", seen.silent},
-           {"restoredBindings", seen.revived},
-           {"revivedBindings", seen.revived}},
+           {"restoredBindings", seen.revived}},
           words};
 }
 

@@ -318,7 +318,6 @@ void report_result(const Plan& plan, Ports& ports) {
       words += "A control plane that joins will differ from this one in: " + join(lacking, ", ") + "\n";
   ports.report.results = {{"restored",
                            {{"previousNodes", gone},
-                            {"nodesOfBefore", gone},
                             {"changes", plan.replacement.changes},
                             {"problems", problems}},
                            words}};

@@ -169,8 +169,7 @@ Result would_restore(const EtcdRestorePlan& plan, const SnapshotReport& snapshot
           {{"file", plan.file},
            {"revision", contents.revision},
            {"member", plan.name},
-           {"previousDataDir", plan.old},
-           {"setAside", plan.old}},
+           {"previousDataDir", plan.old}},
           fmt::format("would restore {} ({} keys, revision {}) as the member {}\n", plan.file,
                       contents.keys, contents.revision, plan.name)};
 }

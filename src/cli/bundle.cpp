@@ -84,7 +84,7 @@ void add_create(CLI::App& bundle, Session& session) {
   auto& flags = options->flags;
   c.add_option("--kubernetes-version", flags.kubernetes_version,
                "Kubernetes version; default: the installed kubelet's");
-  c.add_option("--to,--output", options->file,
+  c.add_option("--to", options->file,
                "file to write; default: the Machines file's bundle, or kcluster-bundle-VERSION-ARCH.tar")
       ->type_name("FILE");
   c.add_option("--config", flags.config, "kubeadm configuration file");
@@ -106,7 +106,7 @@ std::shared_ptr<BundleSource> add_reader(CLI::App& c, Session& session, Run run)
   auto options = std::make_shared<BundleSource>();
   const auto to_absolute = [](const std::string& path) { return absolute(path); };
   c.add_option("file", options->choice.file, "a bundle")->required()->transform(to_absolute);
-  c.add_option("--bundle-key,--verify-key", options->choice.key, "public key to verify the signature with")
+  c.add_option("--bundle-key", options->choice.key, "public key to verify the signature with")
       ->transform(to_absolute);
   add_output(c, session.globals);
   runs(c, session, [&session, options, run] { run(session.globals, *options); });
@@ -133,7 +133,7 @@ void add_bundle_choice(CLI::App& command, BundleChoice& choice) {
                                "load missing images from this bundle instead of pulling them")
                    ->transform(to_absolute);
   command
-      .add_option("--bundle-key,--verify-key", choice.key, "public key to verify the bundle's signature with")
+      .add_option("--bundle-key", choice.key, "public key to verify the bundle's signature with")
       ->transform(to_absolute)
       ->needs(file);
 }

@@ -100,7 +100,7 @@ void run_doctor(const Globals& globals, const DoctorOptions& options) {
 
 void add_doctor(CLI::App& command, Session& session) {
   auto options = std::make_shared<DoctorOptions>();
-  command.add_option("--to,--bundle", options->bundle,
+  command.add_option("--to", options->bundle,
                      "also write a support archive (tar, mode 0600), secrets masked");
   command.add_option("-o,--output", session.globals.output, "table (default), json or yaml")
       ->check(CLI::IsMember({"table", "text", "json", "yaml"}));

@@ -44,7 +44,7 @@ Json to_json(const EtcdStatus& status) {
 Json to_json(const MemberHealth& health) {
   Json root = to_json(health.member);
   root["endpoint"] = health.endpoint;
-  root["responding"] = root["answers"] = static_cast<bool>(health.status);
+  root["responding"] = static_cast<bool>(health.status);
   root["fault"] = health.status.why;
   root["timedOut"] = health.late;
   root["isLeader"] = health.leads();
@@ -56,13 +56,10 @@ Json to_json(const MemberHealth& health) {
 Json to_json(const Quorum& quorum) {
   return {{"voters", quorum.voters()},
           {"healthy", quorum.sound()},
-          {"sound", quorum.sound()},
           {"needed", quorum.needed()},
           {"toleratedFailures", quorum.margin()},
-          {"margin", quorum.margin()},
           {"known", !quorum.unsure()},
-          {"summary", quorum.words()},
-          {"words", quorum.words()}};
+          {"summary", quorum.words()}};
 }
 
 std::string unused_share(const EtcdStatus& status) {

@@ -16,8 +16,8 @@ Result members_result(const std::vector<EtcdMember>& members);
 enum class MemberColumns { all, brief };
 
 /// The columns of etcdctl's endpoint status, the members' names and alarms, and a line on quorum.
-/// {"members": [what members_result has, "endpoint", "answers", "fault", "isLeader", "version", …,
-/// "alarms"], "quorum": {"voters", "sound", "needed", "margin", "words"}, "warnings"}
+/// {"members": [what members_result has, "endpoint", "responding", "fault", "isLeader", "version", …,
+/// "alarms"], "quorum": {"voters", "healthy", "needed", "toleratedFailures", "summary"}, "warnings"}
 Result status_result(const EtcdHealth& health, MemberColumns columns = MemberColumns::all,
                      std::size_t width = 0);
 

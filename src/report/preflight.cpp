@@ -29,7 +29,6 @@ std::string_view result(const Checked& check) {
 Json to_json(const Finding& finding) {
   return {{"name", finding.name},
           {"severity", word(finding.weight)},
-          {"weight", word(finding.weight)},
           {"what", finding.what},
           {"remedy", finding.remedy}};
 }

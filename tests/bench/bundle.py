@@ -57,7 +57,7 @@ def deliver(site: Site) -> float:
             moments.setdefault(event["machine"], []).append(time.monotonic())
         return sum(map(len, moments.values())) == 2 * len(site.nodes)
 
-    check = seconds(lambda: sh(site.laptop, "kcluster bundle verify /root/site.tar --verify-key /root/sign.pub"))
+    check = seconds(lambda: sh(site.laptop, "kcluster bundle verify /root/site.tar --bundle-key /root/sign.pub"))
     assert strike(site.laptop, ["kcluster", "--progress=json", *APPLY], have_all_loaded).killed
     return check + max(each[1] for each in moments.values()) - min(each[0] for each in moments.values())
 

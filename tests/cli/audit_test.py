@@ -25,7 +25,7 @@ class Audit(RootTest):
         return done.stdout
 
     def points(self, *words: str) -> dict[str, dict]:
-        return {point["id"]: point for point in json.loads(self.audit("-o", "json", *words))["points"]}
+        return {point["id"]: point for point in json.loads(self.audit("-o", "json", *words))["checks"]}
 
     def worker(self, config: str = "podPidsLimit: 100\n") -> None:
         (self.root / "var/lib/kubelet").mkdir()
@@ -48,8 +48,8 @@ class Audit(RootTest):
         self.worker()
         points = self.points()
         self.assertEqual(points["4.1.9"]["result"], "fail")
-        self.assertEqual(points["4.1.9"]["seen"], ["/var/lib/kubelet/config.yaml: mode 0640"])
-        self.assertEqual(points["4.1.9"]["paste"], "chmod 600 /var/lib/kubelet/config.yaml\n")
+        self.assertEqual(points["4.1.9"]["evidence"], ["/var/lib/kubelet/config.yaml: mode 0640"])
+        self.assertEqual(points["4.1.9"]["fix"], "chmod 600 /var/lib/kubelet/config.yaml\n")
         self.assertEqual(points["4.2.13"]["result"], "pass")
         self.assertEqual(points["1.2.15"]["result"], "not-applicable")
         self.assertEqual(points["5.1.1"]["result"], "not-applicable")
@@ -59,8 +59,8 @@ class Audit(RootTest):
         points = self.points()
         self.assertEqual([points[id]["result"] for id in ("1.1.5", "1.4.1", "1.4.2", "1.2.15", "5.1.1")],
                          ["pass", "pass", "pass", "unseen", "unseen"])
-        self.assertIn("kube-apiserver.yaml", points["1.2.15"]["seen"][0])
-        self.assertIn("admin.conf", points["5.1.1"]["seen"][0])
+        self.assertIn("kube-apiserver.yaml", points["1.2.15"]["evidence"][0])
+        self.assertIn("admin.conf", points["5.1.1"]["evidence"][0])
 
     def test_what_it_ends_with(self) -> None:
         self.control_plane()

@@ -310,7 +310,7 @@ LINES = [
     (["bundle", "creat"], ["no command creat", "did you mean create?"]),
     (["bundle", "verify"], ["file"]),
     (["bundle", "verify", "/none.tar"], ["no file /none.tar"]),
-    (["bundle", "verify", "/sound.yaml", "--verify-key", "/none.pub"], ["no file /none.pub"]),
+    (["bundle", "verify", "/sound.yaml", "--bundle-key", "/none.pub"], ["no file /none.pub"]),
     (["bundle", "verify", "/none.tar", "-o", "xml"], ["--output"]),
     (["bundle", "load", "/none.tar"], ["no file /none.tar"]),
     (["bundle", "create", "--kubernetes-version", "1"], ["--kubernetes-version"]),

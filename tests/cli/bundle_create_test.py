@@ -191,7 +191,7 @@ class BundleForAFile(unittest.TestCase):
             (whole[:at], "own.pub", "archive"),
         ):
             (self.home / "copy.tar").write_bytes(content)
-            self.bundle("verify", "copy.tar", "--verify-key", key, code=1)
+            self.bundle("verify", "copy.tar", "--bundle-key", key, code=1)
             self.assertIn(says, self.said)
 
     def test_apply_would_refuse_an_unsigned_bundle_and_one_of_another_key(self):
@@ -386,7 +386,7 @@ class BundleForAFile(unittest.TestCase):
         place.mkdir(parents=True)
         for path in (PUBLISHED / "calico-v3.32.1").iterdir():
             (place / path.name).write_bytes(path.read_bytes())
-        self.document["podNetwork"] = "calico"
+        self.document["podNetwork"] = "calico:v3.32.1"
         said = self.refused()
         for image in ("tigera/operator:v1.42.3", "calico/node:v3.32.1", "calico/whisker:v3.32.1"):
             self.assertIn(f"quay.io/{image}", said)
@@ -394,11 +394,11 @@ class BundleForAFile(unittest.TestCase):
     def test_bad_input_is_refused_before_any_download(self):
         run(["tar", "-cf", str(self.home / "backup.tar"), "-C", str(self.servers), "tls.crt"]).check()
         for flags, says in (
-            (["--output", "backup.tar"], "exists, and is not a bundle"),
+            (["--to", "backup.tar"], "exists, and is not a bundle"),
             (["--from", "v1.35.0"], "is newer than the file's v1.34.3"),
             (["--from", "stable"], 'invalid version "stable"'),
             (["--system", "fedora-41/amd64"], "ubuntu-24.04"),
-            (["--output", "site.yaml"], "exists, and is not a bundle"),
+            (["--to", "site.yaml"], "exists, and is not a bundle"),
             (["--kubernetes-version", NEW], "excludes"),
         ):
             self.assertIn(says, self.refused(*flags, code=3))

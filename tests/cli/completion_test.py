@@ -40,7 +40,7 @@ LINES = [
     ("kcluster apply -f machines.yaml --only cka-w", ["cka-worker1"]),
     ("kcluster check --timeout some-f", []),  # no file is a duration
     ("kcluster nonsense", []),
-    ("kcluster a", ["api-balancer", "apply", "audit"]),  # agent is hidden
+    ("kcluster a", ["apply", "audit"]),  # agent and api-balancer are hidden
     ("kcluster etcd verify some-f", None),
     ("kcluster init --config some-f", None),
 ]

@@ -17,7 +17,8 @@ class Help(unittest.TestCase):
     def test_commands_are_grouped_and_internal_ones_hidden(self):
         self.assertIn("\n  doctor ", sections(help_of())["Inspect and troubleshoot"])
         self.assertEqual(
-            set(top_commands()) - set(listed_in(help_of())), {"agent", "expire-volumes", "man", "virtual-ip"}
+            set(top_commands()) - set(listed_in(help_of())),
+            {"agent", "api-balancer", "expire-volumes", "man", "pod-network", "virtual-ip"},
         )
         self.assertNotIn("--initial-control-planes", help_of("init"))
 

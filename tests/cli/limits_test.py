@@ -130,7 +130,7 @@ class Limits(Inputs):
     def test_a_log_of_many_urls_is_masked_within_the_cap(self):
         (self.root / "etc/hosts").write_text("http://a " * 110_000)
         (self.root / "etc/resolv.conf").write_text("http://a" * 120_000)
-        self.assertIn("secrets masked", self.run_here("doctor", "--bundle=/support.tar", inside=CAP).stdout)
+        self.assertIn("secrets masked", self.run_here("doctor", "--to=/support.tar", inside=CAP).stdout)
 
 
 class Text(Inputs):

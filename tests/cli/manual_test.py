@@ -14,7 +14,7 @@ from cli.root import KCLUSTER
 
 
 def commands() -> list[str]:
-    return [*listed_in(help_of()), "agent", "expire-volumes", "man", "virtual-ip"]
+    return [*listed_in(help_of()), "agent", "api-balancer", "expire-volumes", "man", "pod-network", "virtual-ip"]
 
 
 class Manual(unittest.TestCase):

@@ -46,7 +46,7 @@ class Release:
 
     def assert_opens(self, backup, version, *key):
         verified = self.result("etcd", "verify", backup, *key)
-        self.assertEqual((verified["snapshot"]["sound"], verified["archive"]["kubernetesVersion"]), (True, version))
+        self.assertEqual((verified["snapshot"]["valid"], verified["archive"]["kubernetesVersion"]), (True, version))
         plain = self.directory / f"{Path(backup).name}.decrypted"
         self.result("etcd", "decrypt", backup, *key, "--to", str(plain))
         with tarfile.open(plain) as archive:
@@ -56,7 +56,7 @@ class Release:
         self.assert_opens("restore/root/plain.tar", self.old)
         self.assert_opens("restore/root/sealed.tar", self.old, "--key-file=restore/root/key")
         (before_upgrade, *_) = self.directory.glob("upgrade/var/lib/kcluster/upgrade/before-*.tar")
-        self.assertTrue(self.result("etcd", "verify", str(before_upgrade))["snapshot"]["sound"])
+        self.assertTrue(self.result("etcd", "verify", str(before_upgrade))["snapshot"]["valid"])
         if self.is_since(THIRD_RELEASE):
             (listed,) = self.result("etcd", "backups", "bucket")["backups"]
             self.assert_opens(listed["file"], self.new, "--key-file=laptop/root/backup.key")
@@ -65,7 +65,7 @@ class Release:
         self.assertIn(self.old, json.dumps(self.result("bundle", "verify", "restore/root/bundle.tar")))
         if self.is_since(FIFTH_RELEASE):
             created = json.loads((self.directory / "laptop/root/site.json").read_text())["bundle"]
-            bundle = self.result("bundle", "verify", "laptop/root/site.tar", "--verify-key=laptop/root/sign.pub")[
+            bundle = self.result("bundle", "verify", "laptop/root/site.tar", "--bundle-key=laptop/root/sign.pub")[
                 "bundle"
             ]
             self.assertEqual((bundle["signature"], bundle["systems"]), ("good", created["systems"]))

@@ -1,18 +1,10 @@
-"""One flag has one meaning, every released spelling works, and a slip says what to type instead."""
+"""One flag has one meaning, kubeadm's spellings work, and a slip says what to type instead."""
 
 import subprocess
 
 from cli.help_pages import commands, flags_in, help_of
 from cli.root import CLUSTER, RootTest
 
-# What earlier releases listed, and what the help lists now.
-FORMER = (
-    (("bundle", "create"), "--output", "--to"),
-    (("bundle", "verify", "a.tar"), "--verify-key", "--bundle-key"),
-    (("config", "migrate"), "--new-config", "--to"),
-    (("doctor",), "--bundle", "--to"),
-    (("etcd", "restore", "plan", "a.tar"), "--plan", "--to"),
-)
 INSTEAD_OF_A_FILE = {
     "upgrade apply v1.37.3 -f site.yaml": "kubernetesVersion in the file, and run `kcluster apply --file site.yaml`",
     "node remove cka-worker1 --file site.yaml": "`kcluster apply --file site.yaml --prune`",
@@ -24,17 +16,11 @@ UNKNOWN = "--no-such-flag"
 
 
 class Spellings(RootTest):
-    def assert_takes(self, *words):
-        """The parser names the first word that it does not know, and runs nothing."""
-        self.assertIn(f"has no flag {UNKNOWN}", self.run_here(*words, UNKNOWN).stderr, words)
-
-    def test_a_former_spelling_works_and_is_not_listed(self):
-        for command, former, current in FORMER:
-            with self.subTest(command=command):
-                listed = flags_in(help_of(*command))
-                self.assertEqual((former in listed, current in listed), (False, True))
-                further = ["--old-config=a"] if "migrate" in command else []
-                self.assert_takes(*command, *further, f"{former}=/a")
+    def test_kubeadms_spelling_of_a_flag_works_and_is_not_listed(self):
+        listed = flags_in(help_of("config", "migrate"))
+        self.assertEqual(("--new-config" in listed, "--to" in listed), (False, True))
+        done = self.run_here("config", "migrate", "--old-config=a", "--new-config=/a", UNKNOWN)
+        self.assertIn(f"has no flag {UNKNOWN}", done.stderr)  # the parser names the first word that it does not know
 
     def test_every_command_with_a_dry_run_takes_yes(self):
         changing = [words for words, text in commands([]) if "--dry-run" in flags_in(text)]

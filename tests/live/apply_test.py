@@ -492,7 +492,7 @@ class ApplyAfterKubeadm(Applying):
         shutil.rmtree(internet.served / "registry.k8s.io")
         image_store.remove_all_but(set(), bare)
         self.assert_refused("--replace cka-worker2")
-        sh(self.control, "kcluster bundle create --output images.tar")
+        sh(self.control, "kcluster bundle create --to images.tar")
         self.site.laptop.push(self.control.read("images.tar"), "images.tar")
         self.site.document["install"] = "bundle images.tar"
         self.apply_with_check(bare, "--replace", bare.name)

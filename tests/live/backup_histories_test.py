@@ -71,7 +71,7 @@ class Histories(Offsite):
             self.assertCountEqual(self.store.backups(self.prefix), originals[-2:] + copies[-2:])
             originals.append(self.night(self.original))
         self.assert_fails(["verify", self.location, KEY], f"several histories.*{originals[-1]}.*{copies[-1]}", 3)
-        self.assertTrue(self.result("verify", f"{self.location}/{originals[-1]}", KEY)["snapshot"]["sound"])
+        self.assertTrue(self.result("verify", f"{self.location}/{originals[-1]}", KEY)["snapshot"]["valid"])
         first, second, *rest = (each["history"] for each in self.result("backups", self.location)["backups"])
         self.assertNotEqual(first, second)
         self.assertEqual(rest, [first, second])

@@ -60,7 +60,7 @@ class Bundles(unittest.TestCase):
 
     def test_1_a_bundle_is_made_of_what_the_runtime_has(self) -> None:
         made = self.kcluster(self.source, "bundle", "create", "--kubernetes-version", KUBERNETES,
-                             "--output", BUNDLE, "--sign-key", "/root/own.pem", "-o", "json").check()
+                             "--to", BUNDLE, "--sign-key", "/root/own.pem", "-o", "json").check()
         told = json.loads(made.out)["bundle"]
         listed = self.kcluster(self.source, "config", "images", "list", "--kubernetes-version", KUBERNETES)
         wanted = list(dict.fromkeys([*listed.out.split(), sandbox(self.source)]))
@@ -71,7 +71,7 @@ class Bundles(unittest.TestCase):
         self.control.push(self.source.folder / "upper" / BUNDLE[1:], BUNDLE)
 
     def test_2_it_is_looked_through_on_the_other_node(self) -> None:
-        seen = self.kcluster(self.control, "bundle", "verify", BUNDLE, "--verify-key", "/root/own.pub",
+        seen = self.kcluster(self.control, "bundle", "verify", BUNDLE, "--bundle-key", "/root/own.pub",
                              "-o", "json").check()
         told = json.loads(seen.out)["bundle"]
         self.assertEqual((told["signature"], told["kubernetesVersion"]), ("good", KUBERNETES))
@@ -81,7 +81,7 @@ class Bundles(unittest.TestCase):
         self.assertEqual(everything(self.control), self.empty)
 
     def test_3_a_damaged_or_wrongly_signed_one_leaves_the_store_untouched(self) -> None:
-        self.refused([*LOAD, "--verify-key", "/root/other.pub"], "not signed with this key")
+        self.refused([*LOAD, "--bundle-key", "/root/other.pub"], "not signed with this key")
         bad = damaged(self.control, BUNDLE, "/root/bad.tar")
         self.refused(["kcluster", "bundle", "load", bad], "is damaged")
         self.control.exec(["truncate", "-s", "-1000", bad]).check()

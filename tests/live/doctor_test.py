@@ -165,7 +165,7 @@ class Doctor(BreakingOneNode):
         self.healthy()
         told = self.node.exec(["kcluster", "doctor"]).check()
         self.assertTrue(told.out.startswith("no problems found on cka-control\n"), told.out)
-        self.assertEqual(self.last["unseen"], [])
+        self.assertEqual(self.last["unchecked"], [])
         self.assertEqual(self.last["role"], "control-plane")
 
     def test_2_what_is_a_files_or_a_settings_fault(self) -> None:
@@ -181,7 +181,7 @@ class Doctor(BreakingOneNode):
     def test_4_a_bundle_holds_no_key_and_no_token(self) -> None:
         self.healthy()
         token = self.node.exec(["kcluster", "token", "create"]).check().out.split()[-1]
-        self.node.exec(["kcluster", "doctor", "--bundle", "/root/help.tar"]).check()
+        self.node.exec(["kcluster", "doctor", "--to", "/root/help.tar"]).check()
         self.assertEqual(self.node.exec(["stat", "-c", "%a", "/root/help.tar"]).check().out.strip(), "600")
         names = self.node.exec(["tar", "-tf", "/root/help.tar"]).check().out.split()
         for name in ("diagnosis.json", "files/etc/kubernetes/manifests/etcd.yaml", "logs/kube-apiserver.log",

@@ -91,7 +91,7 @@ class BehindAProxy(unittest.TestCase):
         self.site.cluster.kubectl("get", "configmap", "downloaded").check()
         login = base64.b64encode(f"{registry.USER}:{registry.PASSWORD}".encode()).decode()
         secrets = (PROXY_LOGIN[1], registry.PASSWORD, login)
-        kcluster(self.control, "doctor", "--bundle", "/root/bundle.tar")
+        kcluster(self.control, "doctor", "--to", "/root/bundle.tar")
         shown = done.out + done.err + sh(self.control, "journalctl; cat /var/log/kcluster/*; tar -xOf /root/bundle.tar")
         self.assertIn("BEGIN logins", shown)
         self.assertEqual([each for each in secrets if each in shown], [])

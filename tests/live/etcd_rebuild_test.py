@@ -56,7 +56,7 @@ class Rebuild(unittest.TestCase):
         struck = strike(heir, [*argv, "--progress", "json"], at_phase("kubelet-start"))
         self.assertTrue(struck.killed, struck.words)
         done = heir.exec([*argv, "-o", "json"], timeout=300).check()
-        self.assertEqual(json.loads(done.out)["restored"]["nodesOfBefore"], ["cka-control"])
+        self.assertEqual(json.loads(done.out)["restored"]["previousNodes"], ["cka-control"])
         goods = cluster.kubectl("get", "secret", "goods", "-o", "jsonpath={.data.price}").check().out
         self.assertEqual(goods, "Nw==")
         heir.exec(["kcluster", "node", "remove", "cka-control"]).check()

@@ -45,7 +45,7 @@ class RestoreOfThree(unittest.TestCase):
 
     def plan(self, *words: str) -> str:
         first = self.cluster.control
-        text = self.restore(first, "plan", BACKUP, "--plan", PLAN, *words).check().out
+        text = self.restore(first, "plan", BACKUP, "--to", PLAN, *words).check().out
         for path in (BACKUP, PLAN):
             for node in self.nodes[1:]:
                 node.push(first.read(path), path, "0600")
@@ -70,7 +70,7 @@ class RestoreOfThree(unittest.TestCase):
         self.assertEqual(early.code, 3)
         self.assertIn("etcd is not stopped on this node", early.err)
         own = self.restore(first, "stop", "--plan", PLAN).check().out.split()[-1]
-        second = self.restore(self.nodes[1], "plan", BACKUP, "--plan", "/root/unused.json").check().out
+        second = self.restore(self.nodes[1], "plan", BACKUP, "--to", "/root/unused.json").check().out
         self.assertRegex(second, r"(?s)etcd does not respond on: cka-control\n.*--destroyed cka-control\n")
         silent = self.restore(first, "build", BACKUP, "--plan", PLAN, "--receipt", own)
         self.assertEqual(silent.code, 3)

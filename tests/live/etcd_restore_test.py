@@ -98,7 +98,7 @@ class Restore(unittest.TestCase):
         self.assertTrue(self.there("configmap", "goods", "-n", "shop"))
         self.assertFalse(self.there("configmap", "later"))
         self.assertNotIn(token[:6], self.kcluster("token", "list").check().out)
-        self.assertIn("revived", done["revivedBindings"])
+        self.assertIn("revived", done["restoredBindings"])
         namespaces = done["objects"]["/registry/namespaces/"]
         self.assertEqual(namespaces["now"], namespaces["before"] + 1)
         self.assertTrue(self.at_rest_no_more())

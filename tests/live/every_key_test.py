@@ -151,7 +151,7 @@ class Keys:
         self.assertIn("check: the cluster works", done.out)
         self.assertIn("CONNECT pkgs.k8s.io:443", self.proxy_log.read_text())
         self.assert_is_set_up_as_a_worker(node)
-        kcluster(node, "doctor", "--bundle", "/root/support.tar")
+        kcluster(node, "doctor", "--to", "/root/support.tar")
         shown = done.out + done.err + sh(node, "journalctl; cat /var/log/kcluster/*; tar -xOf /root/support.tar")
         self.assertEqual([each for each in PASSWORDS if each in shown], [])
 

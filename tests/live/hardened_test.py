@@ -59,7 +59,7 @@ class Hardened(unittest.TestCase):
 
     def test_3b_the_audit_finds_in_place_what_the_profile_is_for(self) -> None:
         said = json.loads(self.node.exec(["kcluster", "audit", "-o", "json"]).check().out)
-        seen = {point["id"]: point for point in said["points"]}
+        seen = {point["id"]: point for point in said["checks"]}
         for one in POINTS:
             self.assertEqual(seen[one]["result"], "pass", seen[one])
 

@@ -168,7 +168,7 @@ class Harmless(Sequences):
                 self.assert_changes_nothing(self.control, f"{command} {arguments}".split(), except_for=OWN_NOTES)
 
     def test_3_a_step_that_has_no_dry_run_refuses_that_of_its_parent(self):
-        self.run_("etcd restore plan /root/backup.tar --plan /root/restore.json")
+        self.run_("etcd restore plan /root/backup.tar --to /root/restore.json")
         for step in ("plan /root/backup.tar", "stop", "build /root/backup.tar", "start"):
             with self.subTest(step):
                 words = ["etcd", "restore", "--dry-run", *step.split(), "--plan", "/root/restore.json"]

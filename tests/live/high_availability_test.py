@@ -218,7 +218,7 @@ class HighAvailability(Upgrades, Losses, OnThreeControlPlanes):
 class WithoutEtcdsStep(OnThreeControlPlanes):
     def bundle(self):
         first = self.cluster.control
-        made = kcluster(first, "bundle", "create", "--kubernetes-version", CURRENT, "--output=images.tar").check()
+        made = kcluster(first, "bundle", "create", "--kubernetes-version", CURRENT, "--to=images.tar").check()
         self.site.laptop.push(first.folder / "upper/root/images.tar", "images.tar")
         sh(first, "rm images.tar")
         return made.err

@@ -115,16 +115,16 @@ class ControlPlanes(unittest.TestCase):
 
     def test_7_status_tells_of_all_control_planes_from_any_of_them(self) -> None:
         seen = self.status(self.second)
-        self.assertEqual(seen["unseen"], [])
+        self.assertEqual(seen["unchecked"], [])
         self.assertEqual(seen["cluster"], {"version": KUBERNETES, "endpoint": f"https://{BALANCER}"})
         self.assertEqual([n["name"] for n in seen["nodes"] if n["ready"]],
                          ["cka-control", "cka-control2", "cka-control3"])
         for name in ("kube-apiserver", "kube-controller-manager", "kube-scheduler"):
             of_nodes = [c for c in seen["components"] if c["name"] == name]
-            self.assertEqual([(c["node"], c["well"], c["why"]) for c in of_nodes],
+            self.assertEqual([(c["node"], c["healthy"], c["why"]) for c in of_nodes],
                              [(n, True, "") for n in ("cka-control", "cka-control2", "cka-control3")])
-            self.assertEqual(sum(c["leads"] for c in of_nodes), 0 if name == "kube-apiserver" else 1)
-        self.assertEqual(seen["etcd"]["quorum"]["margin"], 1)
+            self.assertEqual(sum(c["isLeader"] for c in of_nodes), 0 if name == "kube-apiserver" else 1)
+        self.assertEqual(seen["etcd"]["quorum"]["toleratedFailures"], 1)
         self.assertGreater(min(c["secondsLeft"] for c in seen["certificates"]), 360 * 24 * 3600)
 
     def test_8_the_balancer_leads_past_a_control_plane_that_is_lost(self) -> None:
@@ -135,10 +135,10 @@ class ControlPlanes(unittest.TestCase):
 
     def test_9_status_names_the_control_plane_that_is_lost(self) -> None:
         seen = self.status(self.second)
-        ill = {(c["name"], c["node"]) for c in seen["components"] if not c["well"]}
+        ill = {(c["name"], c["node"]) for c in seen["components"] if not c["healthy"]}
         self.assertIn(("kube-apiserver", "cka-control3"), ill)
-        self.assertEqual(seen["etcd"]["quorum"]["sound"], 2)
-        self.assertEqual(seen["etcd"]["quorum"]["margin"], 0)
+        self.assertEqual(seen["etcd"]["quorum"]["healthy"], 2)
+        self.assertEqual(seen["etcd"]["quorum"]["toleratedFailures"], 0)
 
     def test_last_nothing_of_the_balancer_outlives_its_lab(self) -> None:
         pids = self.lab.balancer().pids()

@@ -154,9 +154,9 @@ class Join(unittest.TestCase):
         seen = json.loads(self.worker.exec(["kcluster", "status", "-o", "json"]).check().out)
         self.assertEqual(seen["cluster"]["endpoint"], "https://192.168.1.20:6443")
         self.assertEqual([n["name"] for n in seen["nodes"]], ["cka-control", "cka-worker1"])
-        self.assertEqual([c["well"] for c in seen["components"] if c["name"] == "kubelet"], [True])
+        self.assertEqual([c["healthy"] for c in seen["components"] if c["name"] == "kubelet"], [True])
         self.assertEqual(seen["tokens"], [])
-        self.assertTrue([why for why in seen["unseen"] if "secrets" in why], seen["unseen"])
+        self.assertTrue([why for why in seen["unchecked"] if "secrets" in why], seen["unchecked"])
 
     def test_7_a_living_nodes_name_is_not_taken_and_kubeadm_joins_beside_it(self) -> None:
         other = booted(self.lab, "cka-worker2")
@@ -195,7 +195,7 @@ class JoinKubeadm(unittest.TestCase):
         # a kubelet of kubeadm's cluster may see no Node but its own
         seen = json.loads(worker.exec(["kcluster", "status", "-o", "json"]).check().out)
         self.assertEqual([n["name"] for n in seen["nodes"]], ["cka-worker1"])
-        self.assertTrue(seen["unseen"])
+        self.assertTrue(seen["unchecked"])
 
 
 if __name__ == "__main__":

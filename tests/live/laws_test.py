@@ -152,7 +152,7 @@ class LawsFromAFile(UnderTheLaws):
                 self.assert_the_laws_hold()
         self.assertIn("--event-ttl=2h", "".join(self.settings()))
         self.store("later")
-        printed = self.run_(f"etcd restore plan {FIRST_BACKUP} --plan /root/plan.json").out
+        printed = self.run_(f"etcd restore plan {FIRST_BACKUP} --to /root/plan.json").out
         for line in RESTORE_STEPS:
             printed = self.run_(line.replace("RECEIPT", printed.split()[-1])).out
             self.assert_nothing_is_lost()

@@ -113,7 +113,7 @@ class Operations:
             self.run(f"etcd restore {backup} --force")
             return
         if not self.first.exec(["test", "-e", f"{PLAN}.{number}"]).ok:
-            self.run(f"etcd restore plan {backup} --plan {PLAN}.{number}")
+            self.run(f"etcd restore plan {backup} --to {PLAN}.{number}")
         for node in self.nodes:
             node.push(self.first.read(f"{PLAN}.{number}"), PLAN, "0600")
             node.push(self.first.read(backup), "/root/restored.tar", "0600")

@@ -178,7 +178,7 @@ class AnyStore:
         self.back_up()
         name = self.back_up("--key-file=/key", "--keep=1")
         self.assertEqual(self.store.backups(self.prefix), [name])
-        self.assertTrue(self.result("verify", self.location, "--key-file=/key")["snapshot"]["sound"])
+        self.assertTrue(self.result("verify", self.location, "--key-file=/key")["snapshot"]["valid"])
 
     def test_wrong_credentials_are_named_by_their_source(self):
         for name in ("AWS_SECRET_ACCESS_KEY", "AWS_ACCESS_KEY_ID"):

@@ -10,7 +10,7 @@ TEXT = "the-text-of-a-secret"
 class Protected:
     def assert_has_no_failure_in_audit(self, nodes):
         for node in nodes:
-            points = json.loads(kcluster(node, "audit", "-o", "json").check().out)["points"]
+            points = json.loads(kcluster(node, "audit", "-o", "json").check().out)["checks"]
             self.assertEqual([each for each in points if each["result"] == "fail"], [], node.name)
 
     def assert_is_protected(self, control, *workers):

@@ -56,7 +56,7 @@ class RecoverOfTwo(unittest.TestCase):
         self.cluster.kubectl("get", "configmap", "kept").check()
         for node in self.nodes:
             again = self.recover(node)
-            self.assertEqual((again["certificates"], again["silentNodes"]), ([], []))
+            self.assertEqual((again["certificates"], again["unresponsiveNodes"]), ([], []))
 
 
 if __name__ == "__main__":

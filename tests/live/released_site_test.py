@@ -141,7 +141,7 @@ class SinceTheFifth(SinceTheFourth):
 
     def test_4b_its_signed_bundle_has_the_same_packages_and_supplies_an_image_and_an_addon(self):
         created = json.loads(self.laptop.read("/root/site.json"))["bundle"]
-        verified = result(self.laptop, "bundle", "verify", "site.tar", "--verify-key", "sign.pub")["bundle"]
+        verified = result(self.laptop, "bundle", "verify", "site.tar", "--bundle-key", "sign.pub")["bundle"]
         self.assertEqual((verified["signature"], verified["systems"]), ("good", created["systems"]))
         self.edit_file(**WITH_BUNDLE)
         self.apply()

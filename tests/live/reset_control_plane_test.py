@@ -71,7 +71,7 @@ class Leaving(unittest.TestCase):
         self.assertEqual(self.voters(), ["cka-control", "cka-control2"])
         self.assertEqual(self.nodes(), ["cka-control", "cka-control2"])
         components = json.loads(self.on_first("status", "-o", "json").check().out)["components"]
-        self.assertEqual([each for each in components if each["node"] == "cka-control3" and each["well"]], [])
+        self.assertEqual([each for each in components if each["node"] == "cka-control3" and each["healthy"]], [])
         self.third.forget()
         self.join(self.arrive())
         self.assertEqual(self.voters(), ["cka-control", "cka-control2", "cka-control3"])

@@ -102,7 +102,7 @@ class Runtimes(Mixed):
         source, *others = self.workers[0], self.control, self.workers[1]
         bring_images(source, CURRENT)
         source.exec(
-            ["kcluster", "bundle", "create", "--kubernetes-version", CURRENT, "--output", BUNDLE], timeout=300
+            ["kcluster", "bundle", "create", "--kubernetes-version", CURRENT, "--to", BUNDLE], timeout=300
         ).check()
         for node in others:
             node.push(source.folder / "upper" / BUNDLE[1:], BUNDLE)

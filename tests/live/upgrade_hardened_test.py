@@ -50,7 +50,7 @@ class HardenedUpgrade(Encrypted):
         for path, status in (("/livez", 200), ("/version", 401), ("/api/v1/namespaces/kube-system/secrets", 401)):
             self.assertEqual(answered(self.control, path), status, path)
         said = json.loads(self.control.exec(["kcluster", "audit", "-o", "json"]).check().out)
-        seen = {point["id"]: point for point in said["points"]}
+        seen = {point["id"]: point for point in said["checks"]}
         for one in POINTS:
             self.assertEqual(seen[one]["result"], "pass", seen[one])
         self.no_drift(self.control)

@@ -70,7 +70,7 @@ class UpgradeNodes(Looks):
         """Each node has it, and no image of the new version."""
         old = image_store.every_name(cls.second)
         bring_images(cls.second, CURRENT)
-        create = ["kcluster", "bundle", "create", "--kubernetes-version", CURRENT, "--output", BUNDLE]
+        create = ["kcluster", "bundle", "create", "--kubernetes-version", CURRENT, "--to", BUNDLE]
         cls.second.exec(create, timeout=300).check()
         image_store.remove_all_but(old, cls.second)
         for node in (cls.control, cls.worker):

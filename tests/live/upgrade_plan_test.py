@@ -73,7 +73,7 @@ class UpgradePlan(unittest.TestCase):
     def findings(self, plan: dict) -> dict[str, str]:
         """What the checks found, by name and weight."""
         checks = plan["targets"][0]["preflight"]["checks"]
-        return {f"{found['weight']} {found['name']}": found["what"]
+        return {f"{found['severity']} {found['name']}": found["what"]
                 for check in checks for found in check["findings"]}
 
     def apply(self, item: dict) -> None:

@@ -97,7 +97,6 @@ Result snapshot_result(const SnapshotReport& snapshot, const std::string& file) 
   const bool sound = snapshot.damages.none();
   Json root{{"file", file},
             {"valid", sound},
-            {"sound", sound},
             {"fileSize", snapshot.file_size},
             {"hasDigest", snapshot.has_digest},
             {"sha256", snapshot.sha256},

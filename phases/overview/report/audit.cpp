@@ -15,7 +15,7 @@ namespace {
 using Mark = AuditPoint::Result;
 
 constexpr std::size_t kIndent = 11;
-constexpr const char* kBenchmark = "CIS Kubernetes Benchmark v1.11";
+constexpr const char* kBenchmark = "CIS Kubernetes Benchmark v2.0";
 
 struct Word {
   Mark result;
@@ -25,7 +25,7 @@ constexpr Word kWords[] = {{Mark::pass, "pass", "pass", "pass"},
                            {Mark::fail, "fail", "fail", "FAIL"},
                            {Mark::warning, "warning", "warning", "warning"},
                            {Mark::not_applicable, "not-applicable", "notApplicable", "-"},
-                           {Mark::unseen, "unseen", "unseen", "unknown"}};
+                           {Mark::unseen, "unseen", "unchecked", "unknown"}};
 
 const Word& word(Mark result) {
   return *std::find_if(std::begin(kWords), std::end(kWords),
@@ -52,11 +52,9 @@ Json point_json(const AuditPoint& point) {
           {"title", point.title},
           {"result", word(point.result).name},
           {"evidence", point.verdict.seen},
-          {"seen", point.verdict.seen},
           {"why", point.why},
           {"remedy", point.verdict.remedy},
-          {"fix", point.verdict.paste},
-          {"paste", point.verdict.paste}};
+          {"fix", point.verdict.paste}};
   if (!point.verdict.in_file.empty()) root["inFile"] = point.verdict.in_file;
   return root;
 }
@@ -162,7 +160,6 @@ AuditReport audit_report(const AuditEvidence& seen, Time now) {
 Json to_json(const AuditReport& report, AuditShown shown) {
   Json summary, points = Json::array();
   for (const auto& each : kWords) summary[each.field] = report.count(each.result);
-  summary["unchecked"] = summary["unseen"];
   for (const auto& point : report.points)
     if (is_shown(point, shown)) points.push_back(point_json(point));
   return {{"apiVersion", "kcluster/v1"},
@@ -172,8 +169,7 @@ Json to_json(const AuditReport& report, AuditShown shown) {
           {"role", role_name(report.role)},
           {"benchmark", kBenchmark},
           {"summary", std::move(summary)},
-          {"checks", points},
-          {"points", points}};
+          {"checks", points}};
 }
 
 std::string table(const AuditReport& report, AuditShown shown) {

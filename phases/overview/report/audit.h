@@ -22,10 +22,7 @@ AuditReport audit_report(const AuditEvidence& seen, Time now);
 /// Which points are shown: all of them, those that fail or warn, or only those that fail.
 enum class AuditShown { all, failed, failures };
 
-/// {"apiVersion": "kcluster/v1", "kind": "Audit", "time", "node", "role", "benchmark", "summary":
-/// {"pass", "fail", "warning", "notApplicable", "unseen"}, "points": [{"id", "section", "title",
-/// "result", "seen", "why", "remedy", "paste", "inFile"}]}; the summary counts all points, also
-/// those that are not shown.
+/// As docs/schemas/v1/audit.json says. The summary also counts the checks that are not shown.
 Json to_json(const AuditReport& report, AuditShown shown);
 /// A line for each point, then what fails or warns with evidence, reason and remedy, then what
 /// could not be seen; 80 columns wide, but what is to be pasted is not broken. Ends with a newline.

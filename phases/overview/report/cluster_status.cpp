@@ -14,6 +14,7 @@
 #include "report/tokens.h"
 #include "status/findings/all.h"
 #include "status/verdict.h"
+#include "status/findings/maintenance.h"
 
 namespace kcluster {
 namespace {
@@ -41,7 +42,7 @@ Result health_result(const ClusterStatus& status, Time now) {
     for (const auto& reason : verdict.why)
       if (faults.size() < kMostProblemLines && std::ranges::count(faults, reason) == 0)
         faults.push_back(reason);
-  if (const auto lost = lost_quorum(status)) {
+  if (const auto lost = lost_quorum(status); lost && status.fleet_command.empty()) {
     std::erase(faults, *lost);
     faults.push_back(*lost +
                      "; start the other members, or if they are lost for good: "
@@ -130,10 +131,8 @@ Result components_result(const std::vector<ComponentStatus>& components) {
     list.push_back({{"node", each.node},
                     {"name", each.name},
                     {"healthy", each.well},
-                    {"well", each.well},
                     {"timedOut", each.late},
                     {"isLeader", each.leads},
-                    {"leads", each.leads},
                     {"evidence", asked ? "answer" : "pod"},
                     {"why", each.why}});
   }
@@ -185,7 +184,6 @@ Result certificates_result(const std::vector<CertificateStatus>& certificates, T
     const auto left = each.expires - std::chrono::floor<Seconds>(now);
     list.push_back({{"file", each.file},
                     {"isCA", each.authority},
-                    {"authority", each.authority},
                     {"expires", rfc3339(Time(each.expires))},
                     {"secondsLeft", std::chrono::duration_cast<Seconds>(left).count()}});
     if (words.empty()) words += expiry_words(each, now) + "\n";
@@ -237,7 +235,7 @@ Result local_path_result(const std::optional<LocalPathStatus>& status) {
 Result unseen_result(const std::vector<std::string>& unseen) {
   std::string words;
   for (const auto& each : unseen) words += "unknown: " + each + "\n";
-  return {"unseen", unseen, words};
+  return {"unchecked", unseen, words};
 }
 
 Result single_points_result(const ClusterStatus& status) {
@@ -264,17 +262,22 @@ Result protections_result(const std::vector<MissingProtection>& missing) {
 Result warnings_result(const ClusterStatus& status, Time now) {
   Result result{"warnings", Json::array(), ""};
   for (const auto& each : findings_beyond_parts(status, now)) {
-    if (each.is_problem()) continue;
+    if (each.is_problem() || is_maintenance(each, status)) continue;
     result.value.push_back(finding_text(each, status.node));
     result.words += "warning: " + finding_text(each, status.node) + "\n";
   }
   return result;
 }
 
+Result maintenance_result(const ClusterStatus& status, Time now) {
+  const auto text = maintenance_text(status, now);
+  return {"maintenance", text, text.empty() ? "" : "maintenance: " + text + "\n"};
+}
+
 /// Its text is in the results "health" and "warnings".
 Result findings_result(const ClusterStatus& status, Time now) {
   Result result{"findings", Json::array(), ""};
-  for (const auto& each : all_findings(status, now)) result.value.push_back(finding_json(each));
+  for (const auto& each : lasting_findings(status, now)) result.value.push_back(finding_json(each));
   return result;
 }
 
@@ -293,6 +296,7 @@ std::string missing_protections_line(const Json& missing) {
 
 std::vector<Result> cluster_status_results(const ClusterStatus& status, Time now, NodeRows rows) {
   return {health_result(status, now),
+          maintenance_result(status, now),
           cluster_result(status),
           nodes_result(status.nodes, rows),
           components_result(status.components),
@@ -306,8 +310,7 @@ std::vector<Result> cluster_status_results(const ClusterStatus& status, Time now
           single_points_result(status),
           protections_result(status.missing_protections),
           warnings_result(status, now),
-          findings_result(status, now),
-          {"unchecked", status.unseen, ""}};
+          findings_result(status, now)};
 }
 
 }  // namespace kcluster

@@ -112,8 +112,7 @@ Json to_json(const DoctorReport& report) {
             {"healthy", report.roots() == 0},
             {"causes", list_of(report.ailments, Weight::cause)},
             {"risks", list_of(report.ailments, Weight::risk)},
-            {"unchecked", report.unseen},
-            {"unseen", report.unseen}};
+            {"unchecked", report.unseen}};
   if (!report.failed_log.empty())
     root["lastFailure"] = {{"log", report.failed_log}, {"error", report.failed_with}};
   return root;

@@ -23,7 +23,7 @@ DoctorReport doctor_report(const Examination& seen);
 
 /// {"apiVersion": "kcluster/v1", "kind": "Diagnosis", "time", "node", "role", "healthy", "causes":
 /// [{"name", "summary", "root", "subject", "what", "evidence", "remedy", "followsFrom"}], "risks":
-/// […], "unseen"}; causes and risks in the order of the table, roots first.
+/// […], "unchecked"}; causes and risks in the order of the table, roots first.
 Json to_json(const DoctorReport& report);
 /// Each root with its evidence, its remedy and what follows from it; 80 columns wide, but commands
 /// to paste are not broken. Ends with a newline.

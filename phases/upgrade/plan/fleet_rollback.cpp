@@ -21,8 +21,9 @@ class RollbackPlanner {
  public:
   RollbackPlanner(const MachinesFile& file, const Survey& survey)
       : file_(file), survey_(survey), control_planes_(survey.control_planes()) {
-    std::ranges::stable_sort(control_planes_, std::greater(),
-                             [this](const std::string& name) { return upgrade_of(name, "began"); });
+    std::ranges::stable_sort(control_planes_, std::greater(), [this](const std::string& name) {
+      return upgrade_of(name, "started");
+    });
     from_ = upgrade_of(control_planes_.front(), "from");
     to_ = upgrade_of(control_planes_.front(), "to");
     std::erase_if(control_planes_, [this](const std::string& name) {

@@ -85,8 +85,7 @@ std::vector<Result> upgrade_course_results(const SeenUpgrade& seen, const Upgrad
           {"target", course.target ? Json(course.target->text()) : Json(), ""},
           {"state", state_of(course), ""},
           {"order", turns_json(course.turns), order_words(seen, course)},
-          {"unchecked", seen.unseen, ""},
-          {"unseen", seen.unseen, ""}};
+          {"unchecked", seen.unseen, ""}};
 }
 
 }  // namespace kcluster

@@ -181,7 +181,6 @@ Result etcd_members(const SeenUpgrade& seen) {
                     {"storageVersion", each.storage_version},
                     {"learner", each.learner},
                     {"isLeader", each.leads},
-                    {"leads", each.leads},
                     {"fault", each.fault}});
   return {"etcdMembers", std::move(list), ""};
 }
@@ -199,8 +198,7 @@ std::vector<Result> upgrade_plan_results(const SeenUpgrade& seen,
           config_versions(seen),
           targets(offers, seen),
           etcd_members(seen),
-          {"unchecked", seen.unseen, ""},
-          {"unseen", seen.unseen, ""}};
+          {"unchecked", seen.unseen, ""}};
 }
 
 }  // namespace kcluster

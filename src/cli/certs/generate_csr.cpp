@@ -11,7 +11,7 @@ namespace kcluster {
 namespace {
 
 Json to_json(const GeneratedRequests& made) {
-  return {{"directory", made.directory}, {"folder", made.directory}, {"names", made.names}};
+  return {{"directory", made.directory}, {"names", made.names}};
 }
 
 void print_names(const GeneratedRequests& made) {

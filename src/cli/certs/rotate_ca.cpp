@@ -15,7 +15,7 @@ void add_rotation_flags(CLI::App& command, RotateCaOptions& options) {
   auto* status = command.add_flag("--status", options.status,
                                   "show the stage and what is next; change nothing");
   auto* rollback = command
-                       .add_flag("--rollback,--undo", options.rollback,
+                       .add_flag("--rollback", options.rollback,
                                  "return to the old CAs, while they are still trusted")
                        ->excludes(status);
   command

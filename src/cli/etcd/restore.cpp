@@ -193,7 +193,7 @@ void add_etcd_restore(CLI::App& etcd, Session& session) {
                       std::string(kBackupHelp) + "; default with a file: its backup.destination, else the newest one on "
                           "the control planes");
   const auto seal = add_backup_choice(*command, options->backup);
-  command->add_flag("--undo,--rollback", options->undo, "revert to the data from before the restore");
+  command->add_flag("--undo", options->undo, "revert to the data from before the restore");
   add_restore_choices(*command, options->choices);
   add_pki(*command, *options);
   command->get_option("--at")->excludes("--undo", "--from-member");

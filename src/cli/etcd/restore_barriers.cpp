@@ -53,7 +53,7 @@ void add_restore_barriers(CLI::App& restore, Session& session) {
       command->add_option("--destroyed", options->choices.without, "members that are lost for good")
           ->delimiter(',');
       auto* undo =
-          command->add_flag("--undo,--rollback", options->undo, "revert to the data from before the restore");
+          command->add_flag("--undo", options->undo, "revert to the data from before the restore");
       command
           ->add_flag("--discard-writes", options->choices.discard_writes,
                      "with --undo: discard everything written since the restore")

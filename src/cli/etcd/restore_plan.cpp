@@ -23,7 +23,7 @@ void add_restore_plan(CLI::App& restore, Session& session) {
       ->add_option("--bump-revision", options->bump,
                    "added to etcd's revision so that watch caches notice the restore")
       ->check(CLI::NonNegativeNumber);
-  command->add_option("--to,--plan", options->output, "file to write; default: restore.json");
+  command->add_option("--to", options->output, "file to write; default: restore.json");
   add_output(*command, session.globals);
   runs_workflow(*command, session, options, plan_member_restore);
 }

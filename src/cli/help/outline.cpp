@@ -23,7 +23,7 @@ std::vector<std::string> choices_of(const std::string& type) {
 Option option_of(const CLI::Option& option) {
   Option made;
   for (const auto& name : option.get_snames()) made.names.push_back("-" + name);
-  // Further long names are spellings of earlier releases or of kubeadm. They work, but are not listed.
+  // A second long name is kubeadm's. It works, but is not listed.
   if (!option.get_lnames().empty()) made.names.push_back("--" + option.get_lnames().front());
   const auto type = option.get_type_name();
   made.word = made.names.empty() ? upper_case(option.get_name(true))

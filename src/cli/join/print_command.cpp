@@ -16,13 +16,11 @@ Json to_json(const Invitation& invitation) {
   const auto& words = invitation.words;
   Json out = {{"joinCommand", join_command_line(words)},
               {"validUntil", invitation.until()},
-              {"holdsUntil", invitation.until()},
               {"server", words.server},
               {"token", words.token->reveal()},
               {"tokenExpires", invitation.token_until},
               {"caCertHashes", words.ca_pins},
-              {"certificateKeyReplaced", invitation.earlier_key_void},
-              {"earlierControlPlaneLinesVoid", invitation.earlier_key_void}};
+              {"certificateKeyReplaced", invitation.earlier_key_void}};
   if (words.certificate_key) {
     out["certificateKey"] = words.certificate_key->reveal();
     out["certificatesExpire"] = invitation.certificates_until;

@@ -40,7 +40,6 @@ Result result_of(const std::optional<BegunUpgrade>& begun) {
        {"from", spec.from},
        {"to", spec.to},
        {"started", rfc3339(spec.began)},
-       {"began", rfc3339(spec.began)},
        {"state", words_of(begun->state)},
        {"phase", begun->row},
        {"backup", begun->backup}},

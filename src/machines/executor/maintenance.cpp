@@ -102,7 +102,7 @@ std::set<std::string> healthy_on(const std::string& node, const Json& status, Me
   std::set<std::string> healthy;
   for (const auto& each : list_in(*own, "/components"))
     if (string_in(each, "/node") == node && string_in(each, "/evidence") == "answer" &&
-        value_in(each, "/well") == true)
+        value_in(each, "/healthy") == true)
       healthy.insert(string_in(each, "/name"));
   return healthy;
 }
@@ -435,7 +435,7 @@ std::optional<std::string> unhealthy_component(const MachinesFile& file,
   std::map<std::string, std::set<std::string>> probed;
   for (const auto& component : status["components"]) {
     const auto node = string_in(component, "/node"), name = string_in(component, "/name");
-    if (!watched.contains(node) || component.at("well") == true) continue;
+    if (!watched.contains(node) || component.at("healthy") == true) continue;
     if (own_probes != nullptr && string_in(component, "/evidence") == "pod") {
       if (!probed.contains(node)) probed[node] = healthy_on(node, status, *own_probes);
       if (probed[node].contains(name)) continue;

@@ -27,22 +27,22 @@ class Audit:
     def audit(self, node: Node) -> dict[str, dict]:
         told = json.loads(node.exec(["kcluster", "audit", "-o", "json"]).check().out)
         self.assertEqual(told["node"], node.name)
-        return {point["id"]: point for point in told["points"]}
+        return {point["id"]: point for point in told["checks"]}
 
     def mend(self, node: Node, point: dict) -> None:
-        node.exec(["sh", "-ec", point["paste"]]).check()
+        node.exec(["sh", "-ec", point["fix"]]).check()
 
     def test_a_plain_control_plane_is_told_as_it_is(self) -> None:
         points = self.audit(self.control)
-        self.assertEqual({id: points[id]["seen"] for id in SOUND if points[id]["result"] != "pass"}, {})
+        self.assertEqual({id: points[id]["evidence"] for id in SOUND if points[id]["result"] != "pass"}, {})
         for id, seen in WANTING.items():
             self.assertIn(points[id]["result"], ("fail", "warning"), id)
-            self.assertIn(seen, points[id]["seen"][0])
-            self.assertTrue(points[id]["why"] and points[id]["remedy"] and points[id]["paste"], id)
+            self.assertIn(seen, points[id]["evidence"][0])
+            self.assertTrue(points[id]["why"] and points[id]["remedy"] and points[id]["fix"], id)
         self.assertEqual([id for id, point in points.items() if point["result"] == "unseen"], [])
         mode = self.control.exec(["stat", "-c", "%04a", KUBELET]).check().out.strip()
-        self.assertEqual(points["4.1.9"]["seen"], [f"{KUBELET}: mode {mode}"])
-        self.assertEqual(points["5.1.7"]["seen"], ["/etc/kubernetes/super-admin.conf: its user is in system:masters"])
+        self.assertEqual(points["4.1.9"]["evidence"], [f"{KUBELET}: mode {mode}"])
+        self.assertEqual(points["5.1.7"]["evidence"], ["/etc/kubernetes/super-admin.conf: its user is in system:masters"])
 
     def test_a_worker_is_told_its_own_part(self) -> None:
         points = self.audit(self.worker)
@@ -51,19 +51,19 @@ class Audit:
         self.assertEqual(points["4.2.1"]["result"], "pass")
         self.worker.exec(["chmod", "0644", "/etc/kubernetes/kubelet.conf"]).check()
         point = self.audit(self.worker)["4.1.5"]
-        self.assertEqual((point["result"], point["seen"]), ("fail", ["/etc/kubernetes/kubelet.conf: mode 0644"]))
+        self.assertEqual((point["result"], point["evidence"]), ("fail", ["/etc/kubernetes/kubelet.conf: mode 0644"]))
         self.mend(self.worker, point)
         self.assertEqual(self.audit(self.worker)["4.1.5"]["result"], "pass")
 
     def test_what_is_broken_fails_by_name_and_the_remedy_mends_it(self) -> None:
         self.control.exec(["chmod", "0644", SCHEDULER]).check()
         point = self.audit(self.control)["1.1.15"]
-        self.assertEqual((point["result"], point["seen"]), ("fail", [f"{SCHEDULER}: mode 0644"]))
+        self.assertEqual((point["result"], point["evidence"]), ("fail", [f"{SCHEDULER}: mode 0644"]))
         self.mend(self.control, point)
         self.assertEqual(self.audit(self.control)["1.1.15"]["result"], "pass")
         self.cluster.kubectl("create", "clusterrolebinding", "ops", "--clusterrole=cluster-admin", "--user=jane").check()
         point = self.audit(self.control)["5.1.1"]
-        self.assertEqual(point["seen"], ["ops gives cluster-admin to User jane"])
+        self.assertEqual(point["evidence"], ["ops gives cluster-admin to User jane"])
         self.cluster.kubectl("delete", "clusterrolebinding", "ops").check()
         self.assertEqual(self.audit(self.control)["5.1.1"]["result"], "pass")
 
@@ -98,5 +98,5 @@ class Audit:
             self.control.exec(["sleep", "1"])
         unseen = {point["section"] for point in points.values() if point["result"] == "unseen"}
         self.assertIn("roles and service accounts", unseen)
-        self.assertIn(f"there is no {manifest}", points["1.2.15"]["seen"])
+        self.assertIn(f"there is no {manifest}", points["1.2.15"]["evidence"])
         self.assertEqual(points["1.3.3"]["result"], "pass")

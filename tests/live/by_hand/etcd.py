@@ -71,7 +71,7 @@ class Etcd:
         self.assertGreaterEqual(ours["raftIndex"], theirs["raftIndex"])
         self.assertTrue(ours["isLeader"])
         self.assertEqual(ours["alarms"], [])
-        self.assertEqual(seen["quorum"]["margin"], 0)
+        self.assertEqual(seen["quorum"]["toleratedFailures"], 0)
         self.assertEqual(seen["quorum"]["voters"], 1)
         text = self.etcd("status").check().out
         self.assertIn("1 of 1 voting members healthy, quorum 1: tolerates no failure", text)
@@ -110,7 +110,7 @@ class Etcd:
         self.node.exec(["sh", "-c", "umask 077; head -c 32 /dev/urandom > /root/key"]).check()
         saved = self.show("backup", "/root/backups")
         seen = saved["snapshot"]
-        self.assertTrue(seen["sound"])
+        self.assertTrue(seen["valid"])
         self.assertEqual([member["name"] for member in seen["members"]], ["cka-control"])
         archive = self.show("verify", seen["file"])["archive"]
         self.assertEqual(archive["kubernetesVersion"], KUBERNETES)
@@ -129,7 +129,7 @@ class Etcd:
         sealed = self.show("backup", "/root/backups", "--encrypt", "--key-file", "/root/key")
         file = sealed["snapshot"]["file"]
         self.assertEqual(self.etcd("verify", file).code, 3)
-        self.assertTrue(self.show("verify", file, "--key-file", "/root/key")["snapshot"]["sound"])
+        self.assertTrue(self.show("verify", file, "--key-file", "/root/key")["snapshot"]["valid"])
         self.node.exec(["sh", "-c", f"printf x | dd of={file} bs=1 seek=100000 conv=notrunc"]).check()
         broken = self.etcd("verify", file, "--key-file", "/root/key")
         self.assertEqual(broken.code, 1)
@@ -171,7 +171,7 @@ class Etcd:
             self.node.exec(["systemctl", "start", "kcluster-etcd-backup.service"]).check()
         made = self.node.exec(["ls", "/root/timed"]).check().out.split()
         self.assertEqual(len(made), 1)
-        self.assertTrue(self.show("verify", f"/root/timed/{made[0]}")["snapshot"]["sound"])
+        self.assertTrue(self.show("verify", f"/root/timed/{made[0]}")["snapshot"]["valid"])
         self.etcd("backup", "--remove-timer").check()
         left = self.node.exec(["sh", "-c", "ls /etc/systemd/system/kcluster-etcd-backup.*"])
         self.assertNotEqual(left.code, 0)

@@ -77,11 +77,11 @@ class Expiry:
         self.assertTrue(said["node"]["ready"])
         self.assertEqual(expired & set(self.control.exec(COMPONENTS).check().out.split()), set())
         self.assertEqual(count_of_ended(self.control), 0)
-        self.assertEqual([each["name"] for each in said["silentNodes"]], ["cka-worker1"])
+        self.assertEqual([each["name"] for each in said["unresponsiveNodes"]], ["cka-worker1"])
         before = self.control.exec(["find", said["before"], "-name", "kubelet-client-current.pem"]).check().out
         self.assertIn("kubelet-client-ended", self.control.exec(["ls", KUBELET]).out)
         self.assertTrue(before)
-        type(self).line = said["silentNodes"][0]["command"].split()
+        type(self).line = said["unresponsiveNodes"][0]["command"].split()
 
     def test_an_expired_worker_comes_back_by_one_command_and_its_pod_never_left(self) -> None:
         self.test_an_expired_control_plane_comes_back_by_one_command_killed_or_not()
@@ -99,6 +99,6 @@ class Expiry:
             before = self.digests(node)
             said = self.recover(node)
             self.assertEqual(said["certificates"], [])
-            self.assertEqual(said.get("silentNodes", []), [])
+            self.assertEqual(said.get("unresponsiveNodes", []), [])
             self.assertEqual(self.digests(node), before)
             self.assertNotIn("certs-recovery.json", before)

@@ -17,7 +17,7 @@ SnapshotReport examined(std::string bytes) {
 TEST_CASE("a sound snapshot shows etcdutl's fields and more") {
   const auto seen = examined(make_snapshot(etcd_buckets({put_entry("/a", "1", 2)})));
   const auto result = snapshot_result(seen, "/backup.db");
-  CHECK(result.value["sound"] == true);
+  CHECK(result.value["valid"] == true);
   CHECK(result.value["hash"] == seen.contents.hash);
   CHECK(result.value["revision"] == 2);
   CHECK(result.value["totalKey"] == 1);
@@ -31,7 +31,7 @@ TEST_CASE("of a damaged snapshot only the damages are shown") {
   auto bytes = make_snapshot(etcd_buckets({put_entry("/a", "1", 2)}));
   bytes[9000] ^= 1;
   const auto result = snapshot_result(examined(bytes), "/backup.db");
-  CHECK(result.value["sound"] == false);
+  CHECK(result.value["valid"] == false);
   CHECK(result.value["damageCount"].get<int>() >= 1);
   CHECK_FALSE(result.value.contains("revision"));
   CHECK_THAT(result.words, Catch::Contains("damaged"));

@@ -59,7 +59,7 @@ TEST_CASE("a line for each point, then what is to be mended, then what was not s
         "unchecked: 5.1.1, 5.1.3: connection refused\n"
         "\n"
         "node-1: 1 passed, 1 failed, 1 warned, 2 not applicable, 2 not checked\n"
-        "(numbers of the CIS Kubernetes Benchmark v1.11)\n");
+        "(numbers of the CIS Kubernetes Benchmark v2.0)\n");
 }
 
 TEST_CASE("on demand only what fails or warns is shown, and all is counted") {
@@ -67,7 +67,7 @@ TEST_CASE("on demand only what fails or warns is shown, and all is counted") {
   CHECK(text.starts_with("FAIL 1.1.1: "));
   CHECK_THAT(text, !Catch::Contains("1.1.2"));
   const auto root = to_json(report(), AuditShown::failed);
-  CHECK(root["points"].size() == 2);
+  CHECK(root["checks"].size() == 2);
   CHECK(root["summary"]["pass"] == 1);
   CHECK(root["summary"]["notApplicable"] == 2);
 }
@@ -82,18 +82,16 @@ TEST_CASE("as JSON every point has its evidence, reason and remedy") {
   const auto root = to_json(report(), AuditShown::all);
   CHECK(root["kind"] == "Audit");
   CHECK(root["role"] == "control-plane");
-  REQUIRE(root["points"].size() == 7);
-  CHECK(root["points"][0] == Json{{"id", "1.1.1"},
+  REQUIRE(root["checks"].size() == 7);
+  CHECK(root["checks"][0] == Json{{"id", "1.1.1"},
                                   {"section", "section 1.1"},
                                   {"title", "title of 1.1.1"},
                                   {"result", "fail"},
-                                  {"seen", {"/a: mode 0644"}},
                                   {"evidence", {"/a: mode 0644"}},
                                   {"fix", "chmod 600 /a\n"},
                                   {"why", "reason"},
-                                  {"remedy", "as root on this node:"},
-                                  {"paste", "chmod 600 /a\n"}});
-  CHECK(root["points"][3]["result"] == "not-applicable");
+                                  {"remedy", "as root on this node:"}});
+  CHECK(root["checks"][3]["result"] == "not-applicable");
 }
 
 TEST_CASE("lines of an audit are eighty columns wide, but what is pasted is whole") {

@@ -59,10 +59,10 @@ TEST_CASE("status shows who leads, who does not answer and why, alarms and quoru
   CHECK(members[0]["isLeader"] == true);
   CHECK(members[0]["dbSize"] == 20480);
   CHECK(members[0]["alarms"] == Json{"NOSPACE"});
-  CHECK(members[1]["answers"] == false);
+  CHECK(members[1]["responding"] == false);
   CHECK_FALSE(members[1].contains("dbSize"));
   CHECK(members[2]["fault"] == "has never started");
-  CHECK(result.value["quorum"]["margin"] == -1);
+  CHECK(result.value["quorum"]["toleratedFailures"] == -1);
   CHECK_THAT(result.words, Contains("20 kB"));
   CHECK_THAT(result.words, Contains("n2: status: etcd at https://n2:2379: no answer"));
   CHECK_THAT(result.words, Contains("unstarted member c: has never started"));

@@ -40,7 +40,6 @@ TEST_CASE("the JSON says of each check what it came to") {
   CHECK(json["checks"][2]["result"] == "error");
   CHECK(json["checks"][2]["findings"][0] == Json{{"name", "Port-6443"},
                                                  {"severity", "error"},
-                                                 {"weight", "error"},
                                                  {"what", "port 6443 is in use"},
                                                  {"remedy", "stop it"}});
 }
