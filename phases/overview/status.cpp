@@ -6,6 +6,7 @@
 #include <set>
 
 #include "base/attempt.h"
+#include "kube/kubelet_access.h"
 #include "kubernetes/paths.h"
 #include "node/endpoint/virtual_ip.h"
 #include "node/reach.h"
@@ -65,23 +66,22 @@ void report_api_balancer(const Ports& ports, std::vector<Result>& results) {
 bool is_leftover(const HealthFinding& finding) { return finding.name.starts_with("left-"); }
 
 HealthFindings findings_of_node(const Ports& ports) {
+  const auto node = attempt([&] { return kubelet_access(ports.files).node; }).value.value_or("");
   HealthFindings found;
   if (const auto conflict = virtual_ip_conflict(ports.files, ports.system))
-    found.push_back(health_finding("virtual-ip-conflict", *conflict));
+    found.push_back(health_finding("virtual-ip-conflict", *conflict, node));
   if (const auto fault = api_balancer_fault(read_only(ports)))
-    found.push_back(health_finding("api-balancer", *fault));
+    found.push_back(health_finding("api-balancer", *fault, node));
   for (const auto& each : node_leftovers(ports.files, ports.system, ports.clock.now()))
     found.push_back(health_finding(
-        each.weight == Finding::Weight::error ? "left-firewall-rule" : "left-secrets", each));
+        each.weight == Finding::Weight::error ? "left-firewall-rule" : "left-secrets", each, node));
   for (const auto& each : pending_restarts(ports.files, ports.system))
-    found.emplace_back(health_finding("restart-pending", each)).severity =
-        HealthFinding::Severity::warning;
+    found.push_back(health_finding("restart-pending", each, node));
   return found;
 }
 
 void add_findings_of_node(HealthFindings own, const NodeServices& services, const Ports& ports,
                           ClusterStatus& status) {
-  for (auto& each : own) each.node = status.node;
   if (!needs_root(read_only(ports)))
     std::ranges::move(unit_findings(services, status.node, !status.endpoint.empty(), ports.files,
                                     ports.system, ports.clock.now()),

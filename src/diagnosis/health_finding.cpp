@@ -4,10 +4,29 @@
 
 #include "base/json_in.h"
 #include "host/rfc3339.h"
+#include "kubernetes/remedy_commands.h"
 
 namespace kcluster {
 
 using Severity = HealthFinding::Severity;
+
+namespace {
+
+/// The inverse of remedy_text(), for the checks that write their remedy in that form themselves.
+Remedy remedy_of_check(const std::string& text, const std::string& node) {
+  constexpr std::string_view kBeforeCommand = ": ";
+  const auto start =
+      text.size() > 2 && text.ends_with('`') ? text.rfind('`', text.size() - 2) : std::string::npos;
+  if (start == std::string::npos) return {text};
+  auto advice = text.substr(0, start);
+  if (!advice.empty() && !advice.ends_with(kBeforeCommand)) return {text};
+  if (!advice.empty()) advice.resize(advice.size() - kBeforeCommand.size());
+  const auto command = text.substr(start + 1, text.size() - start - 2);
+  if (command == remedy_commands::apply) return {advice, "", "", "apply"};
+  return {advice, command, node};
+}
+
+}  // namespace
 
 Severity severity_by(Time due, Time now) {
   return due - now <= std::chrono::weeks(2) ? Severity::problem : Severity::warning;
@@ -23,13 +42,14 @@ std::string due_text(Time due, Time now) {
                      day);
 }
 
-HealthFinding health_finding(const std::string& name, const Finding& found) {
+HealthFinding health_finding(const std::string& name, const Finding& found,
+                             const std::string& own_node) {
   return {found.weight == Finding::Weight::error ? Severity::problem : Severity::warning,
           name,
           found.name,
-          found.place,
+          own_node.empty() ? found.place : own_node,
           found.what,
-          {.advice = found.remedy}};
+          remedy_of_check(found.remedy, own_node)};
 }
 
 Remedy remedy_of_worker(Remedy remedy, const std::string& worker) {

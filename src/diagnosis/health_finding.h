@@ -45,8 +45,10 @@ HealthFinding::Severity severity_by(Time due, Time now);
 /// "in 3 days (2027-01-12)", or "on 2027-01-02 14:30 UTC" for the past.
 std::string due_text(Time due, Time now);
 
-/// For the result of a check that other commands share. Its remedy becomes the advice.
-HealthFinding health_finding(const std::string& name, const Finding& found);
+/// For the result of a check that other commands share. `own_node` has made the check of itself,
+/// so the remedy's command runs there; "": it is a check of the cluster.
+HealthFinding health_finding(const std::string& name, const Finding& found,
+                             const std::string& own_node = "");
 
 /// A worker speaks only for itself: its command runs there, or is one of a few harmless ones.
 Remedy remedy_of_worker(Remedy remedy, const std::string& worker);

@@ -18,7 +18,7 @@ namespace kcluster {
 namespace {
 
 constexpr const char* kInstallBalancer =
-    "`kcluster api-balancer install ADDRESS`, with the address of a control plane";
+    "with the address of a control plane: `kcluster api-balancer install ADDRESS`";
 
 Finding balancer_finding(const std::string& what, const std::string& remedy) {
   return {Finding::Weight::error, "API balancer", "", what, remedy};
@@ -38,7 +38,7 @@ std::optional<Finding> judge_silent_servers(const std::vector<std::string>& serv
   if (std::ranges::any_of(probes, [](const auto& each) { return each.value.has_value(); }))
     return std::nullopt;
   const auto remedy =
-      std::string("run `kcluster doctor` there; if all were replaced or have moved: ") +
+      std::string("run `kcluster doctor` there; if all were replaced or have moved, ") +
       kInstallBalancer;
   if (std::ranges::none_of(probes, [](const auto& each) { return each.late; }))
     return balancer_finding(
@@ -66,7 +66,7 @@ std::optional<Finding> find_balancer_fault(const ReadPorts& ports) {
   if (!ports.system.active(api_balancer::unit))
     return balancer_finding(
         "this node's API balancer is not running",
-        fmt::format("`systemctl enable --now {0}`; if it fails: `journalctl -u {0}`",
+        fmt::format("start it, and if that fails see its journal: `systemctl enable --now {}`",
                     api_balancer::unit));
   if (control_plane || any_server_responds(servers, own.authorities, ports.http))
     return std::nullopt;

@@ -300,7 +300,7 @@ std::vector<Finding> failing_addon_pods(const Client& api) {
       faults.push_back({Finding::Weight::error, name, node,
                         fmt::format("the pod kube-system/{} on {} fails with {}",
                                     string_in(pod, "/metadata/name"), node, reason),
-                        "`kcluster doctor` shows why"});
+                        "see why: `kcluster doctor`"});
       break;
     }
   }

@@ -111,8 +111,9 @@ Path agent_directory(const Path& parent, long pid) {
 }
 
 std::vector<Finding> node_leftovers(const Files& files, const System& system, Time now) {
-  const std::string next =
-      "the next kcluster command that changes this node removes it, and so does `kcluster apply`";
+  const auto next =
+      fmt::format("the next kcluster command that changes this node removes it, and so does `{}`",
+                  remedy_commands::apply);
   std::vector<Finding> found;
   for (const auto& rule : abandoned_rules(files, system, now))
     found.push_back(

@@ -28,8 +28,8 @@ std::string replaced_code(const std::string& unit, const Files& files, const Sys
 /// haproxy executes itself again when it reloads, and keeps its connections.
 std::string gentle_restart(const Service& service) {
   return service.kind == Service::Kind::api_balancer
-             ? fmt::format("`systemctl reload {}`, which cuts no connection", service.unit)
-             : fmt::format("`systemctl restart {}`, on one control plane at a time", service.unit);
+             ? fmt::format("this cuts no connection: `systemctl reload {}`", service.unit)
+             : fmt::format("on one control plane at a time: `systemctl restart {}`", service.unit);
 }
 
 }  // namespace

@@ -16,6 +16,7 @@
 #include "kubernetes/names.h"
 #include "kubernetes/pod_networks.h"
 #include "kubernetes/readiness.h"
+#include "kubernetes/remedy_commands.h"
 #include "plan/machines/few_names.h"
 #include "status/firewall.h"
 
@@ -123,7 +124,8 @@ std::optional<Finding> two_networks(const Json& agent, const std::optional<Json>
     return Finding{Finding::Weight::error, kTwoNetworks, "",
                    "the move from the built-in pod network to Calico has not finished; the pods "
                    "that it stops, including the cluster's DNS, stay stopped until Calico runs",
-                   "run `kcluster apply` again, with `podNetwork: calico` in its file"};
+                   fmt::format("with `podNetwork: calico` in the file, run again: `{}`",
+                               remedy_commands::apply)};
   if (agent.is_null()) return std::nullopt;
   const auto network = find_network_agent(string_in(agent, "/metadata/name"))->network;
   const auto pods = pods_on_earlier_network(agent, api);

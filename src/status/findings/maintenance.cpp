@@ -9,12 +9,11 @@ namespace kcluster {
 namespace {
 
 constexpr std::string_view kCausedByRestarts[] = {
-    "aggregated-api",  "api-balancer",   "api-down",
-    "dns-on-one-node", "etcd-down",      "etcd-member-down",
-    "managers",        "kubelet-access", "kubelet-down",
-    "network-pod",     "no-pods",        "no-schedulable-node",
-    "not-ready",       "pods",           "webhook",
-    "proxy-server",    "quorum-lost",    "restart-pending"};
+    "aggregated-api", "api-balancer",     "api-down",       "dns-on-one-node",
+    "etcd-down",      "etcd-member-down", "managers",       "kubelet-access",
+    "kubelet-down",   "network-pod",      "no-pods",        "no-schedulable-node",
+    "not-answered",   "not-ready",        "pods",           "webhook",
+    "proxy-server",   "quorum-lost",      "restart-pending"};
 
 }  // namespace
 

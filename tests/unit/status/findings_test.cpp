@@ -190,6 +190,18 @@ TEST_CASE("what a running command restarts is maintenance, and what it does not 
   CHECK(judge(status, kNow).health == ClusterHealth::degraded);
 }
 
+TEST_CASE("a shared check's remedy gets a command and a place") {
+  const auto remedy = [](const char* text, const char* node) {
+    return health_finding("pods", {.remedy = text}, node).remedy;
+  };
+  CHECK(remedy("gently: `systemctl reload a`", "w1") ==
+        Remedy{"gently", "systemctl reload a", "w1"});
+  CHECK(remedy("`kubectl uncordon a`", "") == Remedy{"", "kubectl uncordon a"});
+  CHECK(remedy("finish: `kcluster apply -f FILE`", "w1") == Remedy{"finish", "", "", "apply"});
+  for (const auto* prose : {"`a` shows why", "do not use `b`", "wait`", ""})
+    CHECK(remedy(prose, "w1") == Remedy{prose});
+}
+
 TEST_CASE("only a person's newest credential counts, unless it is revoked or short-lived") {
   AccessList list;
   const auto add = [&](const char* id, const char* name, int age, int left) -> IssuedCredential& {
