@@ -268,6 +268,8 @@ class Backups:
         self.back_up()
         self.site.kubectl("delete", "namespace/orders")
         self.site.kubectl("create", "configmap", "after-the-deletion")
+        drilled = self.site.run("etcd", "drill", BACKUP, *FROM_FILE).check().out
+        self.assertRegex(drilled, "API server has read [1-9][0-9]+ objects")
         changed = self.site.run("etcd", "objects", BACKUP, "-n", "orders", "--changed", *FROM_FILE).check().out
         self.assertRegex(changed, "orders +Secret +login .*deleted")
         self.site.run("etcd", "undelete", BACKUP, "--namespace", "orders", *FROM_FILE, "--yes").check()

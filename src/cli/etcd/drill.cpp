@@ -8,6 +8,12 @@
 #include "cli/output.h"
 #include "phases/backup/drill_backup.h"
 #include "report/columns.h"
+#include "base/text.h"
+#include "cli/machines/driver.h"
+#include "cli/terminal.h"
+#include "manifest/static_pod.h"
+#include "node/advance.h"
+#include "host/real_files.h"
 
 namespace kcluster {
 namespace {
@@ -67,9 +73,35 @@ Result drill_result(const DrillSeen& seen, const std::string& file,
   return {"drill", std::move(value), std::move(words)};
 }
 
-void run_etcd_drill(const Globals& globals, DrillOptions options, const ChosenBackup& chosen) {
+/// The backup is fetched and decrypted here, so the control plane needs no key and no bucket.
+void drill_on_control_plane(const Globals& globals, const MachinesOptions& machines,
+                            const ChosenBackup& chosen) {
+  Driver driver(globals, machines);
+  auto& runner = driver.runner;
+  const auto choice = chosen(runner);
+  const BackupFile backup(choice, runner,
+                          told_advance("drill", runner.observed().tell, runner.stop()));
+  auto& remote = driver.fleet.at(first_control_plane(driver));
+  const auto path = remote.spool() / "backup";
+  remote.upload(backup.bytes(), path);
+  Remote::Words words{"etcd", "drill", path, "--output=" + globals.output};
+  if (choice.skip_hash_check) words.emplace_back("--skip-hash-check");
+  auto ending = remote.relay(words);
+  driver.board.close();
+  for (auto* text : {&ending.out, &ending.err, &ending.error})
+    *text = replace_text(*text, path.string(), backup.name());
+  print_text(ending.out);
+  require_success(ending);
+  print_text(ending.err, stderr);
+}
+
+void run_etcd_drill(const Globals& globals, DrillOptions options, const MachinesOptions& machines,
+                    const ChosenBackup& chosen) {
   if (globals.rootfs != "/")
     throw Error("a drill cannot run with --rootfs", "remove --rootfs", Exit::usage);
+  if (!machines.file.empty() && options.binary.empty() &&
+      !RealFiles("/").look(manifest_path("etcd")))
+    return drill_on_control_plane(globals, machines, chosen);
   LocalRunner runner(globals);
   auto& ports = runner.ports();
   options.backup = chosen(runner);
@@ -94,9 +126,14 @@ void add_etcd_drill(CLI::App& etcd, Session& session) {
   command->add_option("--cri-socket", options->cri_socket,
                       "socket of the container runtime; default: detected");
   const auto chosen = add_backup_argument(*command, options->backup);
+  const auto machines = std::make_shared<MachinesOptions>();
+  add_login_flags(*command, *machines);
   add_output(*command, session.globals);
-  runs(*command, session,
-       [&session, options, chosen] { run_etcd_drill(session.globals, *options, chosen); });
+  runs(*command, session, [&session, options, machines, chosen, command] {
+    if (const auto* file = command->get_option("--file"); file->count() > 0)
+      machines->file = file->as<std::string>();
+    run_etcd_drill(session.globals, *options, *machines, chosen);
+  });
 }
 
 }  // namespace kcluster
