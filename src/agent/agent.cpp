@@ -8,6 +8,7 @@
 #include "agent/facts.h"
 #include "agent/pods.h"
 #include "base/attempt.h"
+#include "base/json_in.h"
 #include "base/parallel.h"
 #include "base/text.h"
 #include "etcd/memory_etcd.h"
@@ -66,6 +67,7 @@ namespace {
 using agent::Nothing;
 
 constexpr std::size_t kProbesAtOnce = 64, kRequestsAtOnce = 8;
+constexpr Seconds kEndpointKept{1};
 
 class NodeAgent : public Agent {
  public:
@@ -139,6 +141,7 @@ class NodeAgent : public Agent {
 
   /// Each operation is a change of its own for the record of healthy files.
   Json handle(const Json& request) {
+    if (!string_in(request, "/op").starts_with(agent::api.name)) endpoint_.reset();
     Json result;
     transact([&] { result = handler(request.at("op"))(*this, request); },
              [&] { healthy_record_.end(false); });
@@ -420,8 +423,14 @@ class NodeAgent : public Agent {
     return host_.follow_step();
   }
 
-  std::shared_ptr<Http> own_api(const agent::ApiRequest& request) const {
-    auto server = own_endpoint(ports_.files);
+  /// Reading the endpoint takes longer than most requests, so a row of them shares it.
+  std::shared_ptr<Http> own_api(const agent::ApiRequest& request) {
+    const auto now = ports_.clock.now();
+    if (!endpoint_ || std::chrono::abs(now - endpoint_read_) > kEndpointKept) {
+      endpoint_ = own_endpoint(ports_.files);
+      endpoint_read_ = now;
+    }
+    auto server = *endpoint_;
     server.timeout = Millis(request.timeout);
     return ports_.http(server);
   }
@@ -567,7 +576,9 @@ class NodeAgent : public Agent {
       script_record_;  ///< a step outlasts the operation that begins it
   Ports ports_;
   std::string program_;
-  std::string fleet_run_;  ///< who holds the lock through this agent
+  std::string fleet_run_;             ///< who holds the lock through this agent
+  std::optional<Endpoint> endpoint_;  ///< any other operation may change it
+  Time endpoint_read_;
   std::optional<ScratchFolder> spool_;
   std::unique_ptr<HeldLock> lock_;
   std::string received_, sent_;  ///< the bytes that go with the current request and its response

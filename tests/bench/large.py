@@ -1,10 +1,10 @@
 """`status` and the bridge network's service in a cluster of 1,000 Nodes, copied from a real one."""
 
-import json
 import re
 import time
 from statistics import median
 
+from bench import applications
 from bench.changes import fresh_lab
 from kclab.cluster import Cluster
 from kclab.shell import wait
@@ -30,8 +30,7 @@ def _create(cluster, status, numbers, address):
         }
         for n in numbers
     ]
-    listed = json.dumps({"apiVersion": "v1", "kind": "List", "items": nodes}).encode()
-    cluster.control.exec(["kubectl", "create", "-f", "-"], listed).check()
+    applications.create(cluster, nodes)
 
 
 def _route_delay(cluster, status, number):

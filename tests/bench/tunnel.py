@@ -7,6 +7,7 @@ from ipaddress import ip_network
 from itertools import islice
 from statistics import median
 
+from bench import applications
 from bench.changes import fresh_lab
 from bench.large import IDLE_SECONDS, IMAGES, SERVICE, service_usage
 from kclab import web
@@ -89,9 +90,7 @@ def _usage_with(cluster, count):
         for n in range(len(real), count)
     ]
     node = cluster.control
-    node.exec(
-        ["kubectl", "create", "-f", "-"], json.dumps({"apiVersion": "v1", "kind": "List", "items": copies}).encode()
-    ).check()
+    applications.create(cluster, copies)
     wait("their routes", 600, lambda: sh(node, "ip route show proto 107").count("\n") == count - 1, 1)
     before, _ = service_usage(node)
     time.sleep(IDLE_SECONDS)

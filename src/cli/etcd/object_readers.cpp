@@ -1,11 +1,14 @@
 #include "cli/etcd/object_readers.h"
 
+#include <malloc.h>
+
 #include "base/error.h"
 #include "base/json_in.h"
 #include "cli/machines/driver.h"
 #include "host/memory_stream.h"
 #include "kube/kubeconfig.h"
 #include "kubernetes/paths.h"
+#include "machines/transport/batching_api.h"
 #include "phases/backup/control_plane_backups.h"
 #include "phases/backup/remote_backup.h"
 #include "phases/etcd/objects/words.h"
@@ -126,6 +129,8 @@ void with_objects_access(const Globals& globals, const ObjectsOptions& options,
                          const std::function<void(const ObjectsAccess&)>& use) {
   if (globals.rootfs != "/")
     throw Error("a backup cannot be opened with --rootfs", "remove --rootfs", Exit::usage);
+  // The copy is read on a thread of its own. With one heap, what that has freed is used again.
+  ::mallopt(M_ARENA_MAX, 1);
   if (options.machines->file.empty()) {
     LocalRunner runner(globals);
     const auto cluster = [&] {
@@ -139,8 +144,11 @@ void with_objects_access(const Globals& globals, const ObjectsOptions& options,
   use_backup_settings(driver.file, choice, options.seal->key_file);
   choice.control_planes = std::make_shared<ControlPlaneBackups>(driver.file, driver.fleet);
   auto& remote = driver.fleet.at(first_control_plane(driver));
-  use({readers_on(remote, options, choice, driver.runner.observed().tell),
-       [&] { return remote.api(); }, [&] { driver.board.close(); }, driver.runner});
+  const auto cluster = [&] {
+    return batching_api(remote.api(), std::bind_front(&Remote::send_to_api, &remote));
+  };
+  use({readers_on(remote, options, choice, driver.runner.observed().tell), cluster,
+       [&] { driver.board.close(); }, driver.runner});
 }
 
 void save_for_driver(const ObjectsOptions& options, const ObjectsAccess& access) {
