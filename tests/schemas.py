@@ -15,23 +15,11 @@ ASKED = ("-ojson", "-o=json", "--output=json")
 _TURN = Lock()  # a resolver serves one document at a time
 
 
-def _properties_with_twins(validator, properties, instance, schema):
-    """A deprecated field's description names its replacement, which must have the same value."""
-    yield from jsonschema.Draft7Validator.VALIDATORS["properties"](validator, properties, instance, schema)
-    for name, field in properties.items():
-        if isinstance(instance, dict) and isinstance(field, dict) and field.get("deprecated"):
-            twin = field["description"].removeprefix("use ")
-            if instance.get(name) != instance.get(twin):
-                yield jsonschema.ValidationError(f"{twin} differs from {name}")
-
-
 @functools.cache
 def _validator(file: Path) -> jsonschema.Draft7Validator:
     schema = json.loads(file.read_text())
     kind = jsonschema.validators.validator_for(schema)
     kind.check_schema(schema)
-    kind = jsonschema.validators.extend(kind, {"properties": _properties_with_twins})
-    del schema["$schema"]  # by which the library would go back to its own validator
     return kind(schema, resolver=jsonschema.RefResolver(file.as_uri(), schema))
 
 

@@ -26,11 +26,6 @@ class Schemas(unittest.TestCase):
         with self.assertRaises(AssertionError):
             schemas.hold(["completion", "-o", "json"], "{}")
 
-    def test_a_deprecated_field_needs_its_twin_also_in_a_shared_part(self) -> None:
-        finding = {"name": "Swap", "severity": "error", "what": "it is on", "remedy": "swapoff -a"}
-        with self.assertRaisesRegex(AssertionError, "severity differs from weight"):
-            schemas.hold(["preflight", "-o", "json"], json.dumps({"checks": [{"findings": [finding]}]}))
-
     def test_every_document_of_several_is_checked(self) -> None:
         token = {"kind": "BootstrapToken", "apiVersion": "output.kubeadm.k8s.io/v1alpha3", "token": "a.b"}
         schemas.hold(["token", "list", "-o", "json"], json.dumps(token) * 2)

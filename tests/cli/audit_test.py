@@ -81,7 +81,7 @@ class Audit(RootTest):
         self.assertEqual([line for line in prose if len(line) > 80], [])
         self.assertNotIn("\x1b", text)
         self.assertNotIn("pass ", self.audit("--failed").split("passed")[0])
-        self.assertIn("\npoints:\n", self.audit("-o", "yaml"))
+        self.assertIn("\nchecks:\n", self.audit("-o", "yaml"))
 
 
 if __name__ == "__main__":

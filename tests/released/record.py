@@ -112,7 +112,8 @@ class Recorder:
         flags = f"--kubernetes-version {self.old} --image-repository small.test"
         for image in sh(self.node, f"kcluster config images list {flags}").split():
             false_images.pack(self.node, self.directory / "versions.json", image)
-        sh(self.node, f"{LOADER} /usr/bin/kcluster bundle create {flags} --output bundle.tar")
+        flag = "--to" if "--to " in sh(self.node, "kcluster bundle create --help") else "--output"  # before 0.4.0
+        sh(self.node, f"{LOADER} /usr/bin/kcluster bundle create {flags} {flag} bundle.tar")
 
     def small_site_bundle(self, site: ProtectedSite, stack: ExitStack) -> None:
         """A signed bundle of version 2, and the release's list of its contents. Its packages are placeholders."""

@@ -75,7 +75,7 @@ class Etcd:
         self.assertEqual(seen["quorum"]["voters"], 1)
         text = self.etcd("status").check().out
         self.assertIn("1 of 1 voting members healthy, quorum 1: tolerates no failure", text)
-        self.assertIn("margin: 0", self.etcd("status", "-o", "yaml").check().out)
+        self.assertIn("toleratedFailures: 0", self.etcd("status", "-o", "yaml").check().out)
 
     def test_the_last_member_stays(self) -> None:
         refused = self.etcd("remove-member", "cka-control", "--allow-quorum-loss")
