@@ -14,7 +14,15 @@ from kclab.cluster import Cluster, configured
 from kclab.jobs import build_parts
 from kclab.parts import released
 from kclab.parts.chosen import CURRENT, PREVIOUS, node_parts
-from kclab.parts.versions import FIFTH_RELEASE, FIRST_RELEASE, FOURTH_RELEASE, PREBUILT, RELEASES, SECOND_RELEASE
+from kclab.parts.versions import (
+    FIFTH_RELEASE,
+    FIRST_RELEASE,
+    FOURTH_RELEASE,
+    PREBUILT,
+    RELEASES,
+    SECOND_RELEASE,
+    SIXTH_RELEASE,
+)
 from kclab.seed import bring_images
 from kclab.settings import CACHE, CONTROL, WORKERS
 from kclab.shell import LabError, run, say, wait
@@ -112,7 +120,7 @@ class Recorder:
         flags = f"--kubernetes-version {self.old} --image-repository small.test"
         for image in sh(self.node, f"kcluster config images list {flags}").split():
             false_images.pack(self.node, self.directory / "versions.json", image)
-        flag = "--to" if "--to " in sh(self.node, "kcluster bundle create --help") else "--output"  # before 0.4.0
+        flag = "--to" if self.since(SIXTH_RELEASE) else "--output"
         sh(self.node, f"{LOADER} /usr/bin/kcluster bundle create {flags} {flag} bundle.tar")
 
     def small_site_bundle(self, site: ProtectedSite, stack: ExitStack) -> None:
