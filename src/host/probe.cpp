@@ -74,10 +74,13 @@ Connection connect_to(const std::string& address, unsigned port, int type) {
   return made;
 }
 
-/// 0, or why the connection failed.
+/// 0, or why the connection failed. One that was reset had been accepted: a preflight on that
+/// machine listens on a port for a moment, to see whether it is free.
 int finish_handshake(const Connection& connection, Millis limit) {
-  if (connection.error != EINPROGRESS) return connection.error;
-  return connection.is_ready(POLLOUT, limit) ? connection.take_error() : ETIMEDOUT;
+  int error = connection.error;
+  if (error == EINPROGRESS)
+    error = connection.is_ready(POLLOUT, limit) ? connection.take_error() : ETIMEDOUT;
+  return error == ECONNRESET ? 0 : error;
 }
 
 /// A firewall's "port unreachable" and a host's reset both end in ECONNREFUSED.

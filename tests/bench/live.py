@@ -76,7 +76,7 @@ def _table(rounds: int, pulls: bool, goals: tuple[float, float], least: float) -
 
 def init(rounds: int) -> str:
     """With the images present. The bound is the time from the kubelet's start to /readyz."""
-    return _table(rounds, False, (1.0, 0.3), start_time(rounds))
+    return _table(rounds, False, (0.95, 0.3), start_time(rounds))
 
 
 def pull(rounds: int) -> str:

@@ -4,8 +4,11 @@
 #include <sys/socket.h>
 
 #include <catch2/catch.hpp>
+#include <thread>
 
+#include "base/attempt.h"
 #include "host/fd.h"
+#include "host/network.h"
 
 using namespace kcluster;
 
@@ -22,4 +25,16 @@ TEST_CASE("a TCP probe tells an open port from a closed one") {
   checked(::listen(socket.get(), 1));
   CHECK(probe_tcp("127.0.0.1", port, kLimit) == ProbeResult::accepted);
   CHECK(probe_tcp("no address", port, kLimit) == ProbeResult::rejected);
+}
+
+TEST_CASE("a port is not blocked while the machine's own preflight tries to listen on it") {
+  unsigned port = 20'443;
+  while (!can_listen(port, "127.0.0.1")) ++port;
+  const std::jthread preflight([port](const std::stop_token& stop) {
+    while (!stop.stop_requested()) attempt([&] { return can_listen(port, "127.0.0.1"); });
+  });
+  int rejected = 0;
+  for (int round = 0; round < 2000; ++round)
+    rejected += probe_tcp("127.0.0.1", port, Millis(1)) == ProbeResult::rejected ? 1 : 0;
+  CHECK(rejected == 0);
 }
