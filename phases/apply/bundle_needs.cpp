@@ -114,6 +114,16 @@ void refuse_running_absent_nodes(const MachinesFile& file, const Survey& survey,
 
 }  // namespace
 
+void prefer_bundled_release(const MachinesFile& file, unsigned minor, PodNetwork& network) {
+  if (network.release == nullptr || !network.choice.release.empty() || !file.is_offline()) return;
+  auto candidate = network;
+  for (const auto& release : releases_of(network.choice.named)) {
+    candidate.release = &release;
+    if (release.oldest <= minor && unbundled(release_sources(candidate), file).empty())
+      network.release = &release;
+  }
+}
+
 void survey_bundled_images(const MachinesFile& file, Fleet& fleet, Survey& survey) {
   if (file.bundle.empty()) return;
   const FleetUpgrade upgrade(file, survey);

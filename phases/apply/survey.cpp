@@ -28,6 +28,7 @@
 #include "phases/addons/local_path.h"
 #include "phases/addons/named.h"
 #include "phases/addons/plan.h"
+#include "phases/apply/bundle_needs.h"
 #include "phases/apply/in_use.h"
 #include "phases/apply/joining_files.h"
 #include "phases/apply/plan/cilium_pool.h"
@@ -261,17 +262,6 @@ void fit_network_addon(MachinesFile& file, const Fleet& fleet, Survey& survey) {
       fit_network(network, file, fleet, survey);
       addon.manifests = std::move(network.manifests);
     }
-}
-
-/// An earlier kcluster has bundled the release that was the newest then.
-void prefer_bundled_release(const MachinesFile& file, unsigned minor, PodNetwork& network) {
-  if (network.release == nullptr || !network.choice.release.empty() || !file.is_offline()) return;
-  auto candidate = network;
-  for (const auto& release : releases_of(network.choice.named)) {
-    candidate.release = &release;
-    if (release.oldest <= minor && unbundled(release_sources(candidate), file).empty())
-      network.release = &release;
-  }
 }
 
 /// A release is only downloaded when it is due, so a cluster that has its network needs no server.

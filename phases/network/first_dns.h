@@ -11,9 +11,7 @@ namespace kcluster {
 /// the API server, and sits out a back-off.
 void let_proxy_start_first(const Client& api, const Dial& dial, const Clock& clock);
 
-/// Waits until a CoreDNS pod is ready. The kubelet's first readiness probe usually comes before
-/// CoreDNS listens, and its next one ten seconds later; but it also probes whenever the pod is
-/// updated. So this keeps changing an annotation of the pod, and removes it afterwards.
+/// Waits until a CoreDNS pod is ready, and has the kubelet probe it often meanwhile.
 void hasten_dns(Client& api, const Clock& clock);
 
 }  // namespace kcluster

@@ -5,6 +5,7 @@
 
 #include "base/error.h"
 #include "kube/eviction.h"
+#include "workloads/dns_probes.h"
 #include "workloads/placement.h"
 #include "workloads/replicas.h"
 
@@ -54,10 +55,13 @@ void spread_dns(Client& api, const Clock& clock) {
   const auto ready = std::ranges::count(dns_pods(api), true, &PodSummary::ready);
   const Json named{{"metadata", {{"namespace", kCoreDns.space}, {"name", pod->name}}}};
   if (const auto refused = evict(named, api)) throw Error(*refused);
+  DnsProbes probes(api, clock);
   clock.await("CoreDNS to start on a second node", std::chrono::minutes(1), [&] {
+    probes.hasten();
     return missing_replica({{kCoreDns, static_cast<std::size_t>(ready)}}, pod->node,
                            NodeState::closed, api);
   });
+  probes.end();
 }
 
 }  // namespace kcluster
